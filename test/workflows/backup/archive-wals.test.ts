@@ -90,6 +90,31 @@ describe('archiveWals', () => {
     });
   });
 
+  test('leaks names the root in which an archive continues, by which its schedule is found', async () => {
+    await env.withWorld(async (site) => {
+      await begin(site);
+      site.roots.set('renamed', { ...site.roots.get(PLACE.root), name: 'renamed' });
+      await site.run('archiveWals', { ...ARCHIVE, root: 'renamed' });
+      expect(await site.run('findLeaks', {})).toMatchObject([{ operation: { root: { name: 'renamed' } } }]);
+    });
+  });
+
+  inOrder('if a gap explains the counters, only a table that has had writes without WAL is doubted too', async () => {
+    await env.withWorld(async (site) => {
+      await site.addTables(['shop:a', 'shop:b', 'shop:c']);
+      await tick(site);
+      const put = (table: string, skipWal?: true | 'mixed') =>
+        site.source.mutate(table, { row: '10', family: 'd', qualifier: '61', type: 'put', value: '00', skipWal });
+      const listBroken = async () => (await tick(site)).breaks.map(({ table }) => table);
+      put('shop:b', true);
+      expect(await listBroken()).toEqual(['shop:b']);
+      put('shop:a', true);
+      for (const table of ['shop:b', 'shop:c']) put(table);
+      put('shop:b', 'mixed');
+      expect(await listBroken()).toEqual(['shop:a', 'shop:b']);
+    });
+  });
+
   // In order is where a break starts a base: its id comes of the seed, which all worlds share.
   inOrder('clean removes a holder whose schedule is gone, and a tick that comes all the same has a gap', async () => {
     await env.withWorld(async (site) => {

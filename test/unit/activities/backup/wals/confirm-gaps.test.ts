@@ -1,0 +1,50 @@
+import { expect, test } from 'vitest';
+import { confirmGaps } from '../../../../../activities/backup/wals/confirm-gaps.ts';
+import { addLogged, listLastGaps, openLedger, settleGaps } from '../../../../../activities/facts/id-ledger.ts';
+
+const toReading = (ids) => ({ ids, closed: [], atMs: 1 });
+const FLUSH = [
+  [5, 'flush'],
+  [5, 'flushed', 'f1', 'f2'],
+];
+const NO_ROWS = { rows: [], hasMatch: false };
+const DELETED = { whyNot: 'HBase has deleted its flushed file f1' };
+
+/** No WAL has the ID 2 of region r. */
+function openWithGap(marks) {
+  const ledger = openLedger(toReading({ r: 1 }));
+  addLogged(ledger, { r: { runs: [[3, 9]], marks, lastEdit: 4 } });
+  return ledger;
+}
+
+async function confirm(gaps, ...answers) {
+  const asked = [];
+  const cluster = { listRowsByIds: async (regions) => regions.map(({ flushed }) => answers[asked.push(flushed) - 1]) };
+  return { verdict: await confirmGaps({ cluster, table: 't' }, gaps), asked };
+}
+
+test('an open region is judged by its flushed files, and by its present ones if those are gone', async () => {
+  const { gaps } = settleGaps(openWithGap(FLUSH), toReading({ r: 9 }));
+  const flushed = { files: ['f1', 'f2'], untilId: 9 };
+  expect(await confirm(gaps, NO_ROWS)).toEqual({ verdict: undefined, asked: [flushed] });
+  expect(await confirm(gaps, DELETED, NO_ROWS)).toEqual({ verdict: undefined, asked: [flushed, undefined] });
+  expect((await confirm(gaps, DELETED, { rows: ['01'], hasMatch: true })).verdict).toEqual({ region: 'r' });
+});
+
+test('a region that has split is judged once, and leaves no doubt on its daughters', async () => {
+  const ledger = openWithGap([...FLUSH, [9, 'close']]);
+  addLogged(ledger, { d: { runs: [[10, 10]], marks: [[10, 'open']], lastEdit: 0 } });
+  const { gaps, whole } = settleGaps(ledger, toReading({ d: 10 }));
+  expect(whole).toEqual([]);
+  expect(await confirm(gaps, NO_ROWS)).toEqual({ verdict: undefined, asked: [{ files: ['f1', 'f2'] }] });
+  expect((await confirm(gaps, DELETED)).verdict).toEqual({ doubt: expect.stringContaining(DELETED.whyNot) });
+  expect(settleGaps(ledger, toReading({ d: 10 }))).toEqual({ gaps: [], whole: [] });
+});
+
+test.each([
+  ['a flush whose end no WAL has', [FLUSH[0], [9, 'close']]],
+  ['no close', FLUSH],
+])('the gap of a dropped table with %s stays in doubt', async (_, marks) => {
+  const verdict = { doubt: expect.stringContaining('flushes are not all known') };
+  expect(await confirm(listLastGaps(openWithGap(marks), undefined))).toEqual({ verdict, asked: [] });
+});
