@@ -57,7 +57,7 @@ export const SCENES: readonly ((stage: Stage) => Promise<void>)[] = [
 export const WAY_BACK_SCENES: typeof SCENES = [failOverAndBack, moveBack];
 
 async function backUpAndRestore({ show }: Stage): Promise<void> {
-  await show('backup', `backup now ${ROOT} --tables 'orders,shop:*' --set nightly --digests --wait`);
+  await show('backup', `backup now ${ROOT} --tables 'orders,shop:*' --set nightly --wait`);
   await show('restore', `backup restore ${ROOT} --set nightly --tables 'shop:*' --into-namespace restored --wait`);
   await show('drill', 'backup drill --cluster new --root backups --set nightly --wait');
 }
