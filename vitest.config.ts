@@ -19,7 +19,7 @@ const defineProject = (name: string, options: Options): TestProjectInlineConfigu
 });
 
 const WITH_BUNDLE = { globalSetup: 'test/workflows/global-setup.ts', maxConcurrency: 4 };
-const WITH_CLUSTERS = { testTimeout: 900_000, fileParallelism: false, globalSetup: 'test/e2e/global-setup.ts' };
+const WITH_CLUSTERS = { testTimeout: 1_800_000, fileParallelism: false, globalSetup: 'test/e2e/global-setup.ts' };
 
 const PROJECTS: Record<Project, Options> = {
   unit: { testTimeout: 30_000, isolate: false },

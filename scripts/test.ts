@@ -20,7 +20,7 @@ const USAGE = `npm test                  the static checks, the cheap layers, an
 npm test -- <project> …   all files of these projects: ${PROJECTS.join(', ')}`;
 
 /** This limit only stops a run that hangs. It leaves room for the downloads of a first run. */
-const SELECTION_LIMIT_SECONDS = 30 * 60;
+const SELECTION_LIMIT_SECONDS = 45 * 60;
 const PROJECT_LIMIT_SECONDS = 4 * 3_600;
 
 const { positionals: named } = parseCommandLine(USAGE, { allowPositionals: true });

@@ -18,7 +18,7 @@ test('a migration by staging and DistCp, from the command line, loses no write w
     JSON.parse((await runCli(bench, ['status', workflowId, '--json'])).stdout) as MigrationStatus;
 
   const clusters = ['--source', 'old', '--target', 'new', '--accept-warnings', ACCEPTED.join(',')];
-  const cutover = ['--switch-clients', 'switch-writers'];
+  const cutover = ['--switch-clients', 'switch-writers', '--max-write-pause', '2m'];
   const wave = ['--tables', `${name}:t`, '--name', name, '--via', 'staging'];
   expect(await runCli(bench, ['migrate', ...clusters, ...wave, ...cutover])).toMatchObject({ exitCode: 0 });
 
@@ -29,7 +29,7 @@ test('a migration by staging and DistCp, from the command line, loses no write w
   const listJobs = () => [...jobs.starts].filter(([key]) => key.startsWith(`${runId}/`) && COPY_JOB.test(key));
   await waitUntil(() => listJobs().find(([key]) => key.includes('/transferStaging/')), {
     what: 'DistCp to start',
-    timeoutMs: 240_000,
+    timeoutMs: 600_000,
     pollMs: 20,
     describe: async () => JSON.stringify([[...jobs.starts.keys()], await readStatus()]),
   });

@@ -5,7 +5,7 @@ import { openPlainClient } from '../plain-client.ts';
 import { openSharedBench, startTraffic } from '../support.ts';
 import { ACCEPTED_BOTH_WAYS, createOperator, isOfferedFrom } from './operator.ts';
 
-test('a writer loses nothing through a cutover, a rollback and a second cutover', { timeout: 1_800_000 }, async () => {
+test('a writer loses nothing through a cutover, a rollback and a second cutover', async () => {
   await using bench = await openSharedBench();
   const { clusters } = bench.sandbox;
   const name = newNamespace();
