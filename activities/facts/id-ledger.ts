@@ -45,6 +45,12 @@ export interface RegionGaps extends SuspectIds {
   isOpen: boolean;
 }
 
+export interface Gaps {
+  gaps: RegionGaps[];
+  /** The regions that have no known past. */
+  whole: string[];
+}
+
 export interface Suspects {
   byIds: (SuspectIds & { region: string })[];
   /** The open regions that must be compared whole. */
@@ -104,7 +110,7 @@ export function settleLedger(ledger: IdLedger, reading: IdReading, trustsEntries
 }
 
 /** Like `settleLedger`, for a caller that can read the files of regions which have closed. The reading lacks a disabled table. */
-export function settleGaps(ledger: IdLedger, reading: IdReading | undefined): { gaps: RegionGaps[]; whole: string[] } {
+export function settleGaps(ledger: IdLedger, reading: IdReading | undefined): Gaps {
   const { regions } = ledger;
   const gaps: RegionGaps[] = [];
   for (const [region, account] of Object.entries(regions)) {
@@ -124,15 +130,16 @@ export function settleGaps(ledger: IdLedger, reading: IdReading | undefined): { 
 }
 
 /** The gaps of a table from before it was dropped or replaced. Its ledger is of no use afterwards. */
-export function listLastGaps({ regions }: IdLedger, reading: IdReading | undefined): RegionGaps[] {
-  return Object.entries(regions).flatMap(([region, account]) => {
+export function listLastGaps({ regions }: IdLedger, reading: IdReading | undefined): Gaps {
+  const gaps = Object.entries(regions).flatMap(([region, account]) => {
     const closes = account.logged?.marks.flatMap(([id, kind]) => (kind === 'close' ? [id] : [])) ?? [];
     if (closes.length > 0) return findClosedGaps(region, account, Math.max(...closes));
     // A region that has neither a past nor a close belongs to the new table.
     if (account.until === undefined) return [];
     const untilId = Math.max(getHighestLogged(account), reading?.ids[region] ?? 0);
-    return findClosedGaps(region, account, untilId).map((gaps) => ({ ...gaps, flushed: undefined }));
+    return findClosedGaps(region, account, untilId).map((one) => ({ ...one, flushed: undefined }));
   });
+  return { gaps, whole: [] };
 }
 
 function findClosedGaps(region: string, account: RegionAccount, untilId: number): RegionGaps[] {

@@ -21,7 +21,7 @@ interface Machine {
   results: Results;
 }
 
-/** Machines differ in speed by a factor of four. A slow one gets less, so that CI ends in time there too. */
+/** A slow machine gets less, so that CI ends in time there too. */
 export function fitBudget({ leftSeconds, timed, record, results }: Machine): number {
   const keys = timed.map(toKey).filter((key) => record.has(key));
   const sum = (of: Results): number => keys.reduce((total, key) => total + (of.get(key)?.seconds ?? 0), 0);

@@ -53,6 +53,8 @@ export interface AccountedIds {
   blind: string[];
   /** The tables that have no edit and no unexplained ID, and so no write of any durability. */
   unwritten: Set<TableName>;
+  /** Files have confirmed a gap of a region that is still open, so the servers' counters can have its writes. */
+  hasCountedGap: boolean;
 }
 
 /** Every entry up to this reading must be in the tick's WALs, so call it before they are listed and closed. */
@@ -90,6 +92,7 @@ export async function accountIds(
     breaks: [],
     blind: [],
     unwritten: new Set(),
+    hasCountedGap: false,
   };
   for (const table of new Set([...plan.watched, ...changed])) {
     const pages = fresh.flatMap(({ startedMs, tables }) =>
@@ -131,12 +134,15 @@ interface JudgedTable {
 
 async function judgeTable({ cluster }: TickWorld, judged: JudgedTable): Promise<void> {
   const { found, table, ledger, pages, read, isChanged } = judged;
-  const { gaps, whole } = isChanged ? { gaps: listLastGaps(ledger, read), whole: [] } : settleGaps(ledger, read);
+  const unexplained = isChanged ? listLastGaps(ledger, read) : settleGaps(ledger, read);
   const verdict = pages.some(({ ids }) => ids === undefined)
     ? { doubt: 'they have too many gaps' }
-    : ((await confirmGaps({ cluster, table }, gaps)) ??
-      (whole.length > 0 ? { doubt: `those of region ${whole[0]} have no past` } : undefined));
-  if (verdict !== undefined) return take(verdict, judged);
+    : await confirmGaps({ cluster, table }, unexplained);
+  if (verdict !== undefined) {
+    found.hasCountedGap ||=
+      'region' in verdict && unexplained.gaps.some((one) => one.region === verdict.region && one.isOpen);
+    return take(verdict, judged);
+  }
   const isKnown = read !== undefined && !isChanged && !Object.values(read.ids).includes(0);
   if (isKnown && pages.every(({ edits }) => edits === 0)) found.unwritten.add(table);
 }

@@ -1,6 +1,6 @@
 /** Looks in a table's files for cells from the gaps in its sequence IDs. */
 import type { TableName } from '../../../workflows/contract/names.ts';
-import type { RegionGaps } from '../../facts/id-ledger.ts';
+import type { Gaps, RegionGaps } from '../../facts/id-ledger.ts';
 import type { RegionIdRanges, SequenceVerbs } from '../../hbase/sequence-verbs.ts';
 
 const REGIONS_AT_ONCE = 32;
@@ -8,7 +8,12 @@ const REGIONS_AT_ONCE = 32;
 const MAX_ROWS = 1_000;
 
 /** undefined if the files have no cell of a gap. */
-export type Verdict = { region: string } | { doubt: string; isUnreadable?: boolean | undefined } | undefined;
+export type Verdict = { region: string } | Doubt | undefined;
+
+interface Doubt {
+  doubt: string;
+  isUnreadable?: boolean | undefined;
+}
 
 interface Search {
   cluster: SequenceVerbs;
@@ -19,8 +24,8 @@ interface Search {
  * The files that flushes wrote are read first. They have every cell, also after a compaction, a split or a drop, but
  * HBase deletes them some minutes after such an event. An open region is then judged by the files that it has now.
  */
-export async function confirmGaps(search: Search, gaps: readonly RegionGaps[]): Promise<Verdict> {
-  let doubt: Verdict;
+export async function confirmGaps(search: Search, { gaps, whole }: Gaps): Promise<Verdict> {
+  const doubts = whole.map((region): Doubt => ({ doubt: `those of region ${region} have no past` }));
   for (let at = 0; at < gaps.length; at += REGIONS_AT_ONCE) {
     const some = gaps.slice(at, at + REGIONS_AT_ONCE);
     const verdicts = await judge(
@@ -32,11 +37,12 @@ export async function confirmGaps(search: Search, gaps: readonly RegionGaps[]): 
     for (const [region, verdict] of await judge(search, open)) verdicts.set(region, verdict);
     for (const { region } of some) {
       const verdict = verdicts.has(region) ? verdicts.get(region) : toDoubt(region, 'its flushes are not all known');
-      if (isDoubt(verdict)) doubt ??= verdict;
+      if (isDoubt(verdict)) doubts.push(verdict);
       else if (verdict !== undefined) return verdict;
     }
   }
-  return doubt;
+  // An unreadable file may be no break, so it must not hide another doubt.
+  return doubts.find(({ isUnreadable }) => !isUnreadable) ?? doubts[0];
 }
 
 async function judge({ cluster, table }: Search, gaps: readonly RegionGaps[]): Promise<Map<string, Verdict>> {
@@ -58,8 +64,8 @@ async function judge({ cluster, table }: Search, gaps: readonly RegionGaps[]): P
   );
 }
 
-const isDoubt = (verdict: Verdict): boolean => verdict !== undefined && 'doubt' in verdict;
+const isDoubt = (verdict: Verdict): verdict is Doubt => verdict !== undefined && 'doubt' in verdict;
 
-const toDoubt = (region: string, why: string): { doubt: string } => ({
+const toDoubt = (region: string, why: string): Doubt => ({
   doubt: `those of region ${region} have a gap, and ${why}`,
 });

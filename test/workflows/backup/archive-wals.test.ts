@@ -115,6 +115,21 @@ describe('archiveWals', () => {
     });
   });
 
+  inOrder('the gap of a dropped table does not explain the counters', async () => {
+    await env.withWorld(async (site) => {
+      await site.addTables(['shop:a', 'shop:b']);
+      await tick(site);
+      const cell = { row: '10', family: 'd', qualifier: '61', type: 'put', value: '00' } as const;
+      site.source.mutate('shop:a', { ...cell, skipWal: true });
+      for (const table of ['shop:a', 'shop:b']) site.source.mutate(table, cell);
+      site.source.mutate('shop:b', { ...cell, skipWal: 'mixed' });
+      await site.source.cluster.disableTable('shop:a');
+      await site.source.cluster.deleteTable('shop:a');
+      const { breaks } = await tick(site);
+      expect(breaks.filter(({ kind }) => kind === 'unlogged').map(({ table }) => table)).toEqual(['shop:a', 'shop:b']);
+    });
+  });
+
   // In order is where a break starts a base: its id comes of the seed, which all worlds share.
   inOrder('clean removes a holder whose schedule is gone, and a tick that comes all the same has a gap', async () => {
     await env.withWorld(async (site) => {

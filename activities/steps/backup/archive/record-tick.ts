@@ -204,10 +204,10 @@ async function readTickView(
  * The counters show a batch with both durabilities too, but not its table. If a gap explains them, only the tables that
  * have had writes without WAL are doubted: otherwise one such table would break all others at every tick.
  */
-function listDoubted(watched: TableName[], { breaks, unwritten, accounts }: AccountedIds): TableName[] {
+function listDoubted(watched: TableName[], { breaks, unwritten, accounts, hasCountedGap }: AccountedIds): TableName[] {
   return watched
     .filter((table) => !unwritten.has(table) && !breaks.some((one) => one.table === table))
-    .filter((table) => breaks.length === 0 || accounts.tables[table]?.hasUnlogged);
+    .filter((table) => !hasCountedGap || accounts.tables[table]?.hasUnlogged);
 }
 
 async function findLate(

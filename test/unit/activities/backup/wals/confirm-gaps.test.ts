@@ -24,7 +24,7 @@ async function confirm(gaps, ...answers) {
 }
 
 test('an open region is judged by its flushed files, and by its present ones if those are gone', async () => {
-  const { gaps } = settleGaps(openWithGap(FLUSH), toReading({ r: 9 }));
+  const gaps = settleGaps(openWithGap(FLUSH), toReading({ r: 9 }));
   const flushed = { files: ['f1', 'f2'], untilId: 9 };
   expect(await confirm(gaps, NO_ROWS)).toEqual({ verdict: undefined, asked: [flushed] });
   expect(await confirm(gaps, DELETED, NO_ROWS)).toEqual({ verdict: undefined, asked: [flushed, undefined] });
@@ -34,8 +34,8 @@ test('an open region is judged by its flushed files, and by its present ones if 
 test('a region that has split is judged once, and leaves no doubt on its daughters', async () => {
   const ledger = openWithGap([...FLUSH, [9, 'close']]);
   addLogged(ledger, { d: { runs: [[10, 10]], marks: [[10, 'open']], lastEdit: 0 } });
-  const { gaps, whole } = settleGaps(ledger, toReading({ d: 10 }));
-  expect(whole).toEqual([]);
+  const gaps = settleGaps(ledger, toReading({ d: 10 }));
+  expect(gaps.whole).toEqual([]);
   expect(await confirm(gaps, NO_ROWS)).toEqual({ verdict: undefined, asked: [{ files: ['f1', 'f2'] }] });
   expect((await confirm(gaps, DELETED)).verdict).toEqual({ doubt: expect.stringContaining(DELETED.whyNot) });
   expect(settleGaps(ledger, toReading({ d: 10 }))).toEqual({ gaps: [], whole: [] });
@@ -47,4 +47,14 @@ test.each([
 ])('the gap of a dropped table with %s stays in doubt', async (_, marks) => {
   const verdict = { doubt: expect.stringContaining('flushes are not all known') };
   expect(await confirm(listLastGaps(openWithGap(marks), undefined))).toEqual({ verdict, asked: [] });
+});
+
+test('a file that the gateway cannot read hides no other doubt', async () => {
+  const unreadable = { whyNot: 'the gateway cannot read f1', isUnreadable: true };
+  const [gap] = listLastGaps(openWithGap([...FLUSH, [9, 'close']]), undefined).gaps;
+  const two = { gaps: [gap, { ...gap, region: 's' }], whole: [] };
+  expect((await confirm(two, unreadable, DELETED)).verdict).toEqual({ doubt: expect.stringContaining('region s') });
+  expect((await confirm(two, unreadable, NO_ROWS)).verdict).toMatchObject({ isUnreadable: true });
+  const withoutPast = { gaps: [gap], whole: ['s'] };
+  expect((await confirm(withoutPast, unreadable)).verdict).toEqual({ doubt: expect.stringContaining('no past') });
 });
