@@ -1,12 +1,15 @@
 import { Failure } from '../../workflows/contract/failure.ts';
-import type { TableName } from '../../workflows/contract/names.ts';
+import type { RunId, TableName } from '../../workflows/contract/names.ts';
+import { readOldestClockMs } from '../facts/read-clocks.ts';
 import type { CreateTableSpec } from '../hbase/cluster.ts';
+import { mintSnapshotName } from '../names/mint-names.ts';
 import type { NoteValues } from '../run-record/note-values.ts';
 import { observeOpen, type RunSide } from '../step/define-step.ts';
 import { ensureNamespace } from './ensure-namespace.ts';
 
 /** A table that a job of HBase writes into. */
 export interface ReceivingTable {
+  runId: RunId;
   table: TableName;
   isNew: boolean;
   /** For an existing table: the source of the cells that it gets. No undo removes them again. */
@@ -22,7 +25,7 @@ export async function observeReceiving(table: TableName, { cluster, record }: Ru
 
 /** Creates a missing table from `readSpec`. For an existing table, it only notes that the run writes to it. */
 export async function receiveTable(
-  { table, isNew, gets }: ReceivingTable,
+  { runId, table, isNew, gets }: ReceivingTable,
   { cluster, record }: RunSide,
   readSpec: () => Promise<Omit<CreateTableSpec, 'table'>>,
 ): Promise<void> {
@@ -36,8 +39,12 @@ export async function receiveTable(
     table,
     before,
     enabledBefore: !isNew,
-    failsafe: '',
-    ...(isNew ? {} : gets),
+    ...(isNew
+      ? {
+          failsafe: mintSnapshotName(runId, { table, round: 'failsafe_' }),
+          createdMs: await readOldestClockMs(cluster),
+        }
+      : { failsafe: '', ...gets }),
   });
   if (!isNew || found) return;
   const spec = await readSpec();

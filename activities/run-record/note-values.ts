@@ -143,6 +143,8 @@ export interface RestoredTableNote {
   failsafe: SnapshotName;
   /** The snapshot from which a new table was made. Absent up to 0.6.0. */
   clonedFrom?: SnapshotName;
+  /** When an import or a copy created the table, by the slowest server's clock. Absent up to 0.6.0. */
+  createdMs?: number;
   /** The chain of exports whose cells an import has put into an existing table. No undo can take them back. */
   merged?: string;
   /** The cluster whose cells a copy has put into an existing table. No undo can take them back. */

@@ -133,17 +133,28 @@ async function reportKept(cluster: HBaseCluster, snapshots: KeptSnapshot[]): Pro
   };
 }
 
-/** An import or a copy fills its table itself, and has no `failsafe`. A restore has published the table to clients. */
+/** Clients may have used the table since it has had its name. An import or a copy of 0.6.0 has noted no `failsafe`. */
 async function checkCreated(note: RestoredTableNote, settling: Settling): Promise<Leftover> {
   const { cluster } = settling;
   const { table, failsafe } = note;
   if (!(await cluster.readTable(table))) return reportKept(cluster, failsafe === '' ? [] : [toUndone(note)]);
   const act = async (): Promise<void> => {
     await requireNotStuck(table, settling);
-    if (failsafe !== '') await keepOwnFiles(note, cluster);
+    if (failsafe !== '' && (await mayHaveNewCells(note, cluster))) await keepOwnFiles(note, cluster);
     await dropTable(cluster, table);
   };
   return { state: 'there', action: 'drop it', act };
+}
+
+/** The cells of an import or a copy keep their timestamps, so one from after the table's creation is a client's. */
+async function mayHaveNewCells({ table, createdMs }: RestoredTableNote, cluster: HBaseCluster): Promise<boolean> {
+  if (createdMs === undefined || !(await cluster.isTableEnabled(table))) return true;
+  // No write may come between this look and the drop.
+  await cluster.alterTable(table, { readOnly: true });
+  const since = { fromMs: createdMs, toMs: Number.MAX_SAFE_INTEGER };
+  if ((await cluster.listTouchedRows({ table, ...since, startRow: '', limit: 1 })).rows.length === 0) return false;
+  await cluster.alterTable(table, { readOnly: false });
+  return true;
 }
 
 /** A clone that no one has written to, and that has not compacted, only has links to the files that it was made from. */
@@ -163,7 +174,7 @@ async function keepOwnFiles(note: RestoredTableNote, cluster: HBaseCluster): Pro
 }
 
 function toUndone({ table, failsafe }: RestoredTableNote): KeptSnapshot {
-  const why = `${table} as it was when its restore was undone, with what clients had written to it until then`;
+  const why = `${table} as it was when the run was undone, with what clients had written to it until then`;
   return { snapshot: toUndoneName(failsafe), why };
 }
 

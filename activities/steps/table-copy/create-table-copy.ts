@@ -19,8 +19,9 @@ export const createTableCopy = defineStep({
   observe: ({ table: { targetTable } }, side) => observeReceiving(targetTable, side),
   apply: async (input, world) => {
     const { targetTable: table, before } = input.table;
-    const gets = { copiedFrom: input.run.source };
-    await receiveTable({ table, isNew: before === 'absent', gets }, world, () => readSpec(input, world));
+    const { runId, source } = input.run;
+    const receiving = { runId, table, isNew: before === 'absent', gets: { copiedFrom: source } };
+    await receiveTable(receiving, world, () => readSpec(input, world));
   },
 });
 

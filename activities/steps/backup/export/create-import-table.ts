@@ -19,7 +19,7 @@ export const createImportTable = defineStep({
   observe: ({ table: { table } }, side) => observeReceiving(table, side),
   apply: async (input, world) => {
     const { table, before } = input.table;
-    const receiving = { table, isNew: before === 'absent', gets: { merged: input.chain } };
+    const receiving = { runId: input.run.runId, table, isNew: before === 'absent', gets: { merged: input.chain } };
     await receiveTable(receiving, world, () => readSpec(input, world));
   },
 });

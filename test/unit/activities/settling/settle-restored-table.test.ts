@@ -1,5 +1,6 @@
 import { toKeptCommand } from '../../../support/kept.ts';
 import { describe, expect, test } from 'vitest';
+import { receiveTable } from '../../../../activities/restoring/receive-table.ts';
 import { keepStage } from '../../../../activities/restoring/replaced-table.ts';
 import { auditLeaks } from '../../../../activities/steps/run/audit-leaks.ts';
 import type { RestoredTableNote } from '../../../../activities/run-record/note-values.ts';
@@ -48,6 +49,29 @@ describe('settleNotes: what a restore has published', () => {
     await noteRestored(fixture, 'absent');
     await settle(fixture, 'restored-table');
     expect(await isEnabled(fixture)).toBeUndefined();
+  });
+
+  test.each([
+    ['only imported cells', { timestampMs: 5 }, []],
+    ["a client's write", {}, [`thb_${RUN_ID}_failsafe_undone-shop_imported_`]],
+  ])('the undo of an import keeps no more than it must of a new table with %s', async (_, stamp, kept) => {
+    const fixture = await createStepsFixture();
+    const { cluster } = fixture.old;
+    const table = 'shop:imported';
+    const readSpec = async () => ({ families: [{ name: 'd' }], splitKeys: [] });
+    await fixture.withRecord('old', (record) =>
+      receiveTable({ runId: RUN_ID, table, isNew: true, gets: {} }, { cluster, record }, readSpec),
+    );
+    fixture.old.mutate(table, { row: '10', family: 'd', qualifier: '71', type: 'put', value: RESTORED, ...stamp });
+    await settle(fixture, 'restored-table');
+    expect(await cluster.readTable(table)).toBeUndefined();
+    const left = await snapshots(fixture);
+    expect(left).toEqual(kept.map((name) => expect.stringContaining(name)));
+    for (const snapshot of left) {
+      await fixture.settle(cluster.cloneSnapshot(snapshot, table));
+      expect(await readValues(cluster, table, '10')).toEqual([RESTORED]);
+      expect(await cluster.readTable(table)).toMatchObject({ readOnly: false });
+    }
   });
 
   test('the undo brings back an overwritten table, and deletes the failsafe', async () => {
