@@ -284,9 +284,12 @@ function toPlanned(
   };
 }
 
-/** A larger table is only sampled, since a user is waiting and one gateway reads each checked cell twice. */
+/**
+ * A larger table is only sampled, since a user is waiting and one gateway reads each checked cell twice. The copier has
+ * checked every block, and the first rows of a region make its server open and decode each of its files.
+ */
 const MAX_CHECKED_BYTES = 64 * 1_024 ** 2;
-const SAMPLE_ROWS_PER_REGION = 1_000;
+const SAMPLE_ROWS_PER_REGION = 10;
 
 /**
  * A table with a coprocessor gets no trial clone, since the coprocessor would run in the clone too, and may change
