@@ -12,15 +12,17 @@ import { CopyLedger } from './copy-ledger.ts';
 import { sumBytes, weigh } from './divide-files.ts';
 import type { FileOutcomes } from './outcomes.ts';
 
-/** One gateway has copied this much before a job, or the agent of another gateway, would have started. */
-const GATEWAY_BYTES = 1024 ** 3;
+/** At 200 MB/s, one gateway copies this much in the half minute that a job needs to start. */
+const JOB_BYTES = 6 * 1024 ** 3;
+/** It copies this much while the agent of another gateway starts. */
+const OTHER_GATEWAY_BYTES = 1024 ** 3;
 /** A file that has failed is tried in this many rounds. */
 const ROUNDS = 3;
 const PAUSE_MS = 2_000;
 
 /** Whether so much may be worth a job, which needs a run record. */
 export function hasManyBytes(bytes: number): boolean {
-  return bytes > GATEWAY_BYTES;
+  return bytes > JOB_BYTES;
 }
 
 /** Returns an outcome for every file. A new attempt of the step continues where the last one was. */
@@ -72,7 +74,7 @@ async function runRound({ due, ...given }: DueRound): Promise<{ found: FileOutco
   }
   // A new attempt may want files that the job of an earlier one was not given.
   const left = listLeft();
-  const others = hasManyBytes(weigh(left)) ? await cluster.listOtherCopiers() : [];
+  const others = weigh(left) > OTHER_GATEWAY_BYTES ? await cluster.listOtherCopiers() : [];
   await copyByGateways({ ...round, left }, others);
   return { found: ledger.outcomes };
 }

@@ -14,10 +14,10 @@ beforeAll(async () => {
 });
 afterAll(() => env.stop());
 
-/** A table of three cells, each of a gigabyte. */
+/** A table of three cells, each of three gigabytes. */
 async function withLargeTable(use: (site: Site, readings: () => string[]) => Promise<void>): Promise<void> {
   await env.withWorld(async (site) => {
-    for (const { state } of [site.source, site.target]) state.traits.cellBytes = 1024 ** 3;
+    for (const { state } of [site.source, site.target]) state.traits.cellBytes = 3 * 1024 ** 3;
     await site.addTables(['shop:a']);
     // Of both clusters; the requests through a gateway would be told too.
     const asked: string[] = [];

@@ -38,14 +38,14 @@ test('little is copied by the gateway and more by one job, with the same outcome
   expect([statesOf(byGateway), small.starts()]).toEqual([['copied', 'copied'], []]);
 
   const large = await openCopying([GB / 2, GB / 4]);
-  const missing = { path: `${FOLDER}/gone`, bytes: GB };
+  const missing = { path: `${FOLDER}/gone`, bytes: 6 * GB };
   const byJob = await large.copy({ files: [...large.files, missing] });
   expect(large.starts()).toEqual([1]);
   expect(byJob).toEqual([...byGateway, { path: missing.path, state: 'damaged', detail: 'is missing' }]);
 });
 
 test('there is no job without YARN, or without a run to own it', async () => {
-  const { cluster, copy, starts } = await openCopying([5 * GB]);
+  const { cluster, copy, starts } = await openCopying([7 * GB]);
   expect(statesOf(await copy({ run: undefined }))).toEqual(['copied']);
   expect(statesOf(await copy({ cluster: withoutYarn(cluster) }))).toEqual(['present']);
   expect(starts()).toEqual([]);
@@ -53,7 +53,7 @@ test('there is no job without YARN, or without a run to own it', async () => {
 
 test.each([
   ['the gateway', GB / 4, []],
-  ['a job', 5 * GB, [1]],
+  ['a job', 7 * GB, [1]],
 ])('a new attempt takes the outcomes of %s, and copies nothing again', async (_who, bytes, started) => {
   const { copy, starts } = await openCopying([bytes, bytes]);
   const first = await copy();
@@ -62,7 +62,7 @@ test.each([
 });
 
 test('if the driver is killed, the next one copies the rest', async () => {
-  const { fixture, jobs, copy, listCopies, starts } = await openCopying([5 * GB, 5 * GB, 5 * GB]);
+  const { fixture, jobs, copy, listCopies, starts } = await openCopying([7 * GB, 7 * GB, 7 * GB]);
   const killAfterFirst = () => {
     const [key] = jobs.running();
     if (key === undefined || listCopies().length === 0) fixture.clock.after(1, killAfterFirst);
@@ -74,7 +74,7 @@ test('if the driver is killed, the next one copies the rest', async () => {
 });
 
 test('a cancel stops the job; after an interruption it continues, and the next worker finds it', async () => {
-  const { fixture, jobs, copy, starts } = await openCopying([5 * GB, 5 * GB]);
+  const { fixture, jobs, copy, starts } = await openCopying([7 * GB, 7 * GB]);
   const abort = async (cancelCause) => {
     const over = new AbortController();
     const { clock, deps } = fixture;
