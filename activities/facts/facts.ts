@@ -92,6 +92,8 @@ export interface TableFacts {
   source: SizedTable;
   /** The families that are not migrated. */
   leftOut: FamilyDescription[];
+  /** A lasting hole, overlap or closed region of the source table. Read only before a copy. */
+  flaw?: string | undefined;
   /** Absent if the table does not exist on the target. */
   target?: TableDescription & { hasRows: boolean };
   /** The split points, in hex, that an empty table of the target has and the source lacks. Absent if there is none. */

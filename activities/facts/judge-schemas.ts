@@ -4,6 +4,7 @@ import type { TableSchema } from '../hbase/surroundings.ts';
 import { isBefore } from '../hbase/versions.ts';
 import { findingIf } from './facts.ts';
 import { isPhoenixClass } from './phoenix.ts';
+import { formatNeed, type UnmetStorage } from './storage-needs.ts';
 import { getSplitPolicy, listCoprocessors, type SchemaDoubts } from './table-classes.ts';
 
 /** Where tables are about to be created or restored. */
@@ -12,11 +13,13 @@ interface NewPlace {
   version: string;
   /** The level of the finding about a missing coprocessor. */
   level: Level;
-  fixes: Record<'classes' | 'refused', string> & { jars?: string };
+  fixes: Record<'classes' | 'refused' | 'storage', string> & { jars?: string };
+  /** The run gives a family the cluster's usual storage if it cannot have its own. */
+  fitsStorage?: true;
 }
 
 type SchemaFinding = Finding & {
-  code: 'table.coprocessor' | 'table.split-policy' | 'target.refuses-schema';
+  code: 'table.coprocessor' | 'table.split-policy' | 'target.refuses-schema' | 'family.storage';
   fix: string;
 };
 
@@ -31,12 +34,13 @@ export function toClassLevel(version: string): Level {
 /** Reports why masters would refuse these tables, or region servers could not open them. It is a pure function. */
 export function judgeSchemas(
   tables: readonly Pick<TableSchema, 'table' | 'attributes'>[],
-  { missingClasses, refusedSchemas }: SchemaDoubts,
+  { missingClasses, refusedSchemas, unmetStorage = [] }: SchemaDoubts,
   place: NewPlace,
 ): SchemaFinding[] {
   const { cluster, version, fixes } = place;
   return [
     ...tables.flatMap((table) => judgeClasses(table, missingClasses, place)),
+    ...unmetStorage.map((unmet) => judgeStorage(unmet, place)),
     // A schema that the source accepts may be invalid on a newer HBase, which validates more, such as the types of
     // settings (HBASE-29137). Without this finding, the table would be refused only after it was copied.
     ...refusedSchemas.flatMap(({ table, why }) =>
@@ -50,6 +54,24 @@ export function judgeSchemas(
       })),
     ),
   ];
+}
+
+function judgeStorage({ table, family, need, why, isTried }: UnmetStorage, place: NewPlace): SchemaFinding {
+  const { cluster, fixes, fitsStorage } = place;
+  const about = { code: 'family.storage', table, cluster } as const;
+  const has = `${table}, family ${family}, has ${formatNeed(need)}`;
+  const effect = 'Its first flush would abort one region server after another';
+  if (!isTried) {
+    const message = `${has}, which could not be tried on ${cluster}. If HDFS refuses it, the first flush aborts one region server after another. The cause: ${why}`;
+    return {
+      ...about,
+      level: 'warn',
+      message,
+      fix: `Fix the cause. If you know that ${cluster} can store such files, accept it.`,
+    };
+  }
+  const message = `${has}, and the HDFS of ${cluster} cannot store such files. ${fitsStorage ? 'The family gets the usual storage there' : effect}. HDFS says: ${why}`;
+  return { ...about, level: fitsStorage ? 'warn' : 'error', message, fix: fixes.storage };
 }
 
 function judgeClasses(

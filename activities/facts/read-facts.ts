@@ -14,6 +14,7 @@ import { findHBaseRoot } from './find-hbase-root.ts';
 import { findForbidden, probePaths } from './probe-paths.ts';
 import { readPeerClusters } from './read-peer-clusters.ts';
 import { readRedirectFacts } from './read-redirect-facts.ts';
+import { findLastingFlaw } from './region-flaws.ts';
 import { readSenders } from './read-senders.ts';
 import { toPeerMove } from './carried-tables.ts';
 import { readListedTable } from './read-sized-table.ts';
@@ -52,7 +53,9 @@ export async function readPreflightFacts(input: WaveInput, world: StepWorld): Pr
   const measureTarget = await startCountingOnTarget(tables, target, world);
   const targetRoot = toSharedUri(target.facts.rootDir, { owner: target, reader: source });
   const [tableFacts, failedProbes, surroundings, closedPorts] = await Promise.all([
-    readTables({ tables, source, target, families: request.families }, world),
+    readTables({ tables, source, target, families: request.families }, world).then((read) =>
+      addFlaws(read, sourceCluster, world),
+    ),
     probePaths(
       {
         request,
@@ -72,7 +75,10 @@ export async function readPreflightFacts(input: WaveInput, world: StepWorld): Pr
     ...toTargetSchema(whole, request.coprocessors, target.facts),
     families: [...whole.families, ...leftOut],
   }));
-  const doubts = await readSchemaDoubts(await world.deps.cluster(target.name), schemas);
+  const doubts = await readSchemaDoubts(
+    await world.deps.cluster(target.name),
+    schemas.map((one) => withStorage(one, request.storage)),
+  );
   // The target needs the codecs that the request chooses. It also needs the source's codecs, since the copied files
   // keep their compression until they are compacted.
   const stores = [...schemas, ...tableFacts.map((table) => withStorage(table.source, request.storage))];
@@ -105,6 +111,12 @@ export async function readPreflightFacts(input: WaveInput, world: StepWorld): Pr
 async function startCountingOnTarget(tables: TableName[], { name, tableNames }: SideFacts, { deps, ctx }: StepWorld) {
   const existing = tables.filter((table) => tableNames.includes(table));
   return existing.length === 0 ? undefined : startCountingWrites(await deps.cluster(name), existing, ctx);
+}
+
+function addFlaws(tables: TableFacts[], source: HBaseCluster, { ctx }: StepWorld): Promise<TableFacts[]> {
+  return inParallel({ items: tables, limit: READERS }, async (one) =>
+    one.source.enabled ? { ...one, flaw: await findLastingFlaw(source, one.table, ctx) } : one,
+  );
 }
 
 async function addStaleCopies(

@@ -7,6 +7,7 @@ import type { TableSchema } from '../hbase/surroundings.ts';
 import { withSettings } from '../hbase/table-settings.ts';
 import { inParallel } from '../in-parallel.ts';
 import { withCoprocessors } from '../restoring/fitted-schema.ts';
+import { findUnmetStorage, type UnmetStorage } from './storage-needs.ts';
 
 export type TableAttributes = Pick<TableDescription, 'attributes'>;
 
@@ -23,6 +24,8 @@ export interface SchemaDoubts {
   missingClasses: string[];
   /** Tables whose schema the cluster's masters would refuse. */
   refusedSchemas: RefusedSchema[];
+  /** Families whose files the cluster's HDFS would refuse. */
+  unmetStorage?: UnmetStorage[] | undefined;
 }
 
 const READERS = 8;
@@ -39,11 +42,12 @@ export async function readSchemaDoubts(
     attributes,
     families: families.map(({ name, attributes: own }) => ({ name, attributes: own })),
   }));
-  const [missingClasses, refusedSchemas] = await Promise.all([
+  const [missingClasses, refusedSchemas, unmetStorage] = await Promise.all([
     findMissingClasses(cluster, schemas, replaced),
     cluster.findRefusedSchemas(schemas),
+    findUnmetStorage(cluster, schemas),
   ]);
-  return { missingClasses, refusedSchemas };
+  return { missingClasses, refusedSchemas, unmetStorage };
 }
 
 /** Parses the table's coprocessor attributes, whose values have the form `<jar>|<class>|<priority>|<arguments>`. */

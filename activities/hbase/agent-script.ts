@@ -69,6 +69,7 @@ const SHARED = [
   'limits',
   'permissions',
   'surroundings',
+  'storage_probes',
   'phoenix',
   'areas',
 ];

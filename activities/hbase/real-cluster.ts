@@ -283,6 +283,7 @@ export function createSurroundingVerbs(call: Call): SurroundingVerbs {
     readLimits: (tables) => call('readLimits', { tables }),
     findMissingCodecs: (names) => call('findMissingCodecs', { names }),
     findMissingClasses: (names) => call('findMissingClasses', { names }),
+    probeStorage: (need) => call('probeStorage', { ...need }),
     findRefusedSchemas: (tables) => call('findRefusedSchemas', { tables }),
     readLastReceivedMs: () => call('readLastReceivedMs'),
     listServerCoprocessors: () => call('listServerCoprocessors'),

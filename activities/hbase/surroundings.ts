@@ -27,6 +27,8 @@ export interface SurroundingVerbs {
    * master would accept it, and on HBase before 2.3, which has no such check to call.
    */
   findRefusedSchemas(tables: TableSchema[]): Promise<RefusedSchema[]>;
+  /** Writes and deletes a small file on the HDFS of HBase's root. Returns undefined if that worked, or without HDFS. */
+  probeStorage(need: StorageNeed): Promise<StorageRefusal | undefined>;
   /** The lag of every peer on every live server, from their last reports to the master. */
   readPeerLags(): Promise<PeerLag[]>;
   /**
@@ -62,6 +64,20 @@ export interface TableSchema {
   attributes: Record<string, string>;
   families: { name: string; attributes: Record<string, string> }[];
 }
+
+/** How a family wants its files stored, where that is not the cluster's usual way. */
+export interface StorageNeed {
+  policy?: string;
+  replicas?: number;
+  erasureCoding?: string;
+}
+
+export const storageRefusal = z.object({
+  why: text,
+  /** False if the probe could not be made, so that nothing is known. */
+  isTried: z.boolean(),
+});
+export type StorageRefusal = z.output<typeof storageRefusal>;
 
 export const refusedSchema = z.object({ table: text, why: text.optional() });
 export type RefusedSchema = z.output<typeof refusedSchema>;

@@ -30,6 +30,7 @@ import {
   phoenix,
   probedPort,
   refusedSchema,
+  storageRefusal,
   surroundings,
   unloggedCount,
 } from './surroundings.ts';
@@ -88,6 +89,7 @@ export const VERBS = {
   readPeerLags: read(z.array(peerLag)),
   readPhoenix: read(phoenix),
   probePorts: read(z.array(probedPort)),
+  probeStorage: { ...change, reply: storageRefusal.optional(), limitMs: LIMIT_MS },
   setQuota: change,
   moveToGroup: change,
   grant: change,

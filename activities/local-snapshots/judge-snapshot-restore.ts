@@ -7,6 +7,7 @@ import { toShellWord } from '../../workflows/contract/shell-words.ts';
 import { findingIf } from '../facts/facts.ts';
 import { judgeSchemas } from '../facts/judge-schemas.ts';
 import { judgeStateStore } from '../facts/judge-side.ts';
+import { findFullQuotas, WITH_RESTORE } from '../facts/space-quotas.ts';
 import type { SchemaDoubts } from '../facts/table-classes.ts';
 import type { SnapshotDescription } from '../hbase/backup-verbs.ts';
 import type { PeeredFacts, SnapshotFiles, SnapshotInfo, Surroundings, TableDescription } from '../hbase/cluster.ts';
@@ -69,6 +70,7 @@ export function judgeSnapshotRestore(known: SnapshotRestoreFacts): SnapshotFindi
     ...judgeMixed(known),
     ...judgeCatalogue(known.forgotten, place),
     ...judgeComing(known),
+    ...judgeQuotas(known),
     ...judgeSurroundings(listArriving(known), known),
     ...tables.flatMap((table) => [
       ...judgeReturn({ ...table, ...table.described, from: table.info.table }, place),
@@ -79,6 +81,13 @@ export function judgeSnapshotRestore(known: SnapshotRestoreFacts): SnapshotFindi
       ...judgeLoss(table, known),
     ]),
   ];
+}
+
+/** The files of a table that exists stay in its failsafe snapshot. */
+function judgeQuotas({ cluster, tables, surroundings }: SnapshotRestoreFacts): SnapshotFinding[] {
+  const growing = tables.map(({ as, files, found }) => ({ table: as, bytes: files.bytes, isNew: !found }));
+  const place = { cluster, quotas: surroundings.spaceQuotas, what: WITH_RESTORE };
+  return findFullQuotas(growing, place).map(({ finding }) => finding);
 }
 
 /**
@@ -103,6 +112,7 @@ function judgeComing({ cluster, facts: { version }, tables, doubts }: SnapshotRe
   const fixes = {
     classes: `Install what is missing on every server of ${cluster}. If only the gateway lacks it, accept it.`,
     refused: 'Restore it on a cluster with the HBase that it was taken with.',
+    storage: `Give ${cluster} such storage.`,
   };
   return judgeSchemas(schemas, doubts, { cluster, version, level: 'warn', fixes });
 }

@@ -1,3 +1,4 @@
+import { findHoleOrOverlap, formatKey } from '../facts/region-flaws.ts';
 import type { SnapshotDescription } from '../hbase/backup-verbs.ts';
 import type { RegionInfo, TableDescription } from '../hbase/cluster.ts';
 
@@ -29,26 +30,4 @@ export function judgePublished({
   if (lost === undefined) return undefined;
   const key = formatKey(lost.startKey);
   return `no region of ${table} begins at ${key}, as one of ${snapshot.name} does. If regions were merged since: split '${table}', ${key}`;
-}
-
-/** Keys in hex sort as their bytes do. The empty key is the start of the first region and the end of the last one. */
-function findHoleOrOverlap(regions: readonly RegionInfo[]): string | undefined {
-  let reached: string | undefined = '';
-  for (const { startKey, endKey } of regions.toSorted(
-    (a, b) => Number(a.startKey > b.startKey) - Number(a.startKey < b.startKey),
-  )) {
-    if (reached === undefined || startKey < reached) return `regions that overlap at ${formatKey(startKey)}`;
-    if (startKey > reached) break;
-    reached = endKey === '' ? undefined : endKey;
-  }
-  return reached === undefined ? undefined : `no region for the rows from ${formatKey(reached)}`;
-}
-
-/** Writes a key as HBase's shell reads it. */
-function formatKey(hex: string): string {
-  const letters = [...Buffer.from(hex, 'hex')].map((byte) => {
-    const letter = String.fromCodePoint(byte);
-    return /[\w.:-]/.test(letter) ? letter : `\\x${byte.toString(16).toUpperCase().padStart(2, '0')}`;
-  });
-  return `"${letters.join('')}"`;
 }

@@ -56,7 +56,12 @@ export function judgeNewSchemas(
 ): RestoreFinding[] {
   const refused = `Create the table on ${cluster} yourself first, as it can be there.`;
   const classes = `Install what is missing on every server of ${cluster}. Or create the table there yourself first, without it.`;
-  return judgeSchemas(schemas, doubts, { cluster, version, level: 'warn', fixes: { classes, refused } });
+  return judgeSchemas(schemas, doubts, {
+    cluster,
+    version,
+    level: 'warn',
+    fixes: { classes, refused, storage: refused },
+  });
 }
 
 /** The names of the settings that the new table does not get, and that a user may miss. */

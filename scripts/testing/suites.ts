@@ -68,6 +68,7 @@ const OWN_SANDBOX: Record<string, string[]> = {
     'migrate/{beside-other-peers,locality,moving-regions,one-nameservice,region-server-groups}',
     'backup/archived-order',
   ),
+  'other-people': e2e('others/*'),
   'bulk-load': e2e('migrate/replicated-bulk-load'),
   tables: e2e('migrate/{everyday-tables,mob-tables}'),
   advice: e2e('advice/follow-cluster-fixes'),

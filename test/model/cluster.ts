@@ -273,7 +273,7 @@ function createSurroundingVerbs(state: ClusterState) {
     readSurroundings: async (names) => ({
       ...readLimits(state, names),
       globalQuotas: [],
-      spaceQuotas: [],
+      spaceQuotas: state.traits.spaceQuotas?.filter(({ subject }) => isSubject(subject, names)) ?? [],
       globalGrants: state.grants.filter(({ subject }) => subject === 'global'),
       hasQuotas: state.hasQuotas === true,
       hasGrants: state.hasGrants === true,
@@ -292,6 +292,8 @@ function createSurroundingVerbs(state: ClusterState) {
         why:
           Number(attributes['MAX_FILESIZE'] ?? Infinity) < MIN_REGION_BYTES ? 'MAX_FILESIZE is too small' : undefined,
       })),
+    probeStorage: async ({ policy }) =>
+      policy === 'COLD' && !state.traits.hasArchiveDisks ? { why: 'no ARCHIVE storage', isTried: true } : undefined,
     readPhoenix: async () => ({ tables: 0, indexes: 0, views: 0, systemTables: 1 }),
     readLastReceivedMs: async () => state.lastReceivedMs,
     listServerCoprocessors: async () => ['MultiRowMutationEndpoint'],

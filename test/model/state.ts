@@ -80,6 +80,8 @@ export interface ClusterState {
 }
 
 export interface ClusterTraits {
+  hasArchiveDisks?: boolean;
+  spaceQuotas?: { subject: string; limitBytes: number; policy: string; usedBytes?: number }[];
   /** @default 3.3.6 */
   hadoopVersion?: string;
   /** The chance that a batch is shipped again although it has arrived. @default 0.02 */
@@ -138,6 +140,8 @@ export interface Wal {
   closed: boolean;
   /** The server's clock; it is moved to oldWALs a while after. */
   closedMs?: number;
+  /** Someone has deleted its file, and a queue that reaches it waits for ever (HB279). */
+  isDeleted?: true;
   entries: WalEntry[];
 }
 

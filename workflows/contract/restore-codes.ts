@@ -107,6 +107,16 @@ export const RESTORE_CODES = {
     'The servers cannot open the table without the class that splits its regions',
     'Install it on every server first, or restore to another cluster',
   ),
+  'family.storage': row(
+    'error; warn for a backup, or if it could not be tried',
+    'The HDFS cannot store a family as its `STORAGE_POLICY`, `DFS_REPLICATION` or `ERASURE_CODING_POLICY` says. Its first flush would abort one region server after another',
+    'Give the cluster such storage. If you accept it for a backup, the family gets the usual storage',
+  ),
+  'quota.no-room': row(
+    'warn',
+    'The restored files and the failsafe snapshot together would exceed a space quota, which then stops the clients',
+    'Raise it by the command of the finding',
+  ),
   'target.refuses-schema': row(
     'warn',
     "By the rules of this cluster's HBase its master would refuse to create the table: newer lines check more attributes",

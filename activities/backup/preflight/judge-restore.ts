@@ -6,6 +6,7 @@ import type { PeeredFacts, Surroundings, TableDescription } from '../../hbase/cl
 import { findingIf } from '../../facts/facts.ts';
 import { judgeSchemas, toClassLevel } from '../../facts/judge-schemas.ts';
 import { judgeStateStore } from '../../facts/judge-side.ts';
+import { findFullQuotas, WITH_RESTORE } from '../../facts/space-quotas.ts';
 import type { SchemaDoubts } from '../../facts/table-classes.ts';
 import { isBefore, parseVersion } from '../../hbase/versions.ts';
 import { judgeCloneName, describeTooLong } from '../../names/clone-limits.ts';
@@ -78,6 +79,7 @@ export function judgeRestore(known: RestoreFacts): BackupFinding[] {
     ...judgeStateStore({ name: cluster, facts }),
     ...judgeNamespaces(known),
     ...judgeLost(known),
+    ...judgeQuotas(known),
     ...judgeLabels(known),
     ...judgeSurroundings(arriving, known),
     ...tables.flatMap((table) => [
@@ -99,8 +101,16 @@ export function judgeRowSource(known: RestoreFacts): BackupFinding[] {
     ...judgeDrill(known),
     ...judgeStateStore({ name: known.cluster, facts: known.facts }),
     ...judgeLabels(known),
+    ...judgeQuotas(known),
     ...known.tables.flatMap((table) => judgeWriteOrder(table, known)),
   ];
+}
+
+/** The files of a table that exists stay in its failsafe snapshot. */
+function judgeQuotas({ cluster, tables, surroundings }: RestoreFacts): BackupFinding[] {
+  const growing = tables.map(({ as, backedUp, found }) => ({ table: as, bytes: backedUp.bytes, isNew: !found }));
+  const place = { cluster, quotas: surroundings.spaceQuotas, what: WITH_RESTORE };
+  return findFullQuotas(growing, place).map(({ finding }) => finding);
 }
 
 function judgeTtl(
@@ -286,7 +296,9 @@ function judgeArriving(
     cluster,
     version,
     level: isOwn ? 'info' : maxLevel === 'warn' ? maxLevel : toClassLevel(version),
+    fitsStorage: true,
     fixes: {
+      storage: `Accept it, or give ${cluster} such storage first.`,
       classes: isOwn
         ? `Nothing to do: the servers of ${cluster} had it when the backup was made.`
         : `Install what is missing on every server of ${cluster}, or use another cluster. If only the gateway lacks it, accept it.`,

@@ -24,7 +24,7 @@ module TemporalHBase
       :store_files => StoreFiles.new(cluster, tables, servers), :mob_files => MobFiles.new(cluster),
       :target_writes => TargetWrites.new(cluster, wals, files),
       :loaded_files => LoadedFiles.new(cluster, wals), :memstores => Memstores.new(cluster),
-      :replayed_wals => ReplayedWals.new(cluster, wals),
+      :replayed_wals => ReplayedWals.new(cluster, wals), :storage_probes => StorageProbes.new(cluster),
       :file_groups => FileGroups.new(files), :snapshot_pages => SnapshotPages.new(cluster),
       :holds => Holds.new(cluster, tables, files), :cluster_ids => ClusterIds.new(cluster),
       :snapshot_stores => SnapshotStores.new(cluster, files), :sequence_ids => SequenceIds.new(cluster, tables, servers)

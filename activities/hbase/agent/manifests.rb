@@ -158,11 +158,15 @@ module TemporalHBase
       reached = ''
       keys = regions.map { |info| [Hex.encode(info.getStartKey), Hex.encode(info.getEndKey)] }
       keys.sort.each do |first, last|
-        damaged("no region covers the rows from #{reached}") if first > reached
+        damaged(hole(reached)) if first > reached
         return if last.empty?
         reached = [reached, last].max
       end
-      damaged(keys.empty? ? 'it names no region' : "no region covers the rows from #{reached}")
+      damaged(keys.empty? ? 'it names no region' : hole(reached))
+    end
+
+    def hole(key)
+      "its table had no region for the rows from \"#{HBUtil::Bytes.toStringBinary(Hex.decode(key))}\". If the table still has that hole, repair it with HBCK2"
     end
 
     def infos

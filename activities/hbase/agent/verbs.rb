@@ -22,6 +22,7 @@ module TemporalHBase
     'readPeerLags' => [:surroundings, :read_peer_lags, :read],
     'readPhoenix' => [:phoenix, :read_phoenix, :read],
     'probePorts' => [:surroundings, :probe_ports, :read],
+    'probeStorage' => [:storage_probes, :probe_storage, :change],
     'setQuota' => [:limits, :set_quota, :change],
     'moveToGroup' => [:limits, :move_to_group, :change],
     'grant' => [:permissions, :grant, :change],

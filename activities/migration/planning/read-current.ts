@@ -5,7 +5,13 @@ import { addPeers } from '../../facts/add-peers.ts';
 import { describeTables } from '../../facts/describe-tables.ts';
 import type { PreflightFacts, SideFacts, TableFacts } from '../../facts/facts.ts';
 import { readSeenRoot } from '../../facts/seen-root.ts';
-import { findMissingCodecs, readSchemaDoubts, toTargetSchema, withStorage } from '../../facts/table-classes.ts';
+import {
+  findMissingCodecs,
+  readSchemaDoubts,
+  type SchemaDoubts,
+  toTargetSchema,
+  withStorage,
+} from '../../facts/table-classes.ts';
 import type { HBaseCluster, TableDescription } from '../../hbase/cluster.ts';
 import { withoutFamilies } from '../../hbase/schema-digest.ts';
 import { type CarriedChanges, readCarriedChanges } from '../../run-record/carried-changes.ts';
@@ -24,7 +30,7 @@ export interface CurrentPlan {
 
 /**
  * Reads the preflight facts that still matter after the copy. It queries the masters, the NameNodes and the ACL and
- * quota tables, but no region of the wave, and writes no probe.
+ * quota tables, but no region of the wave. Its only probe is that of a family's own storage.
  *
  * @returns undefined if the cutover has already committed. A workflow that was reset may not know that.
  */
@@ -146,7 +152,7 @@ function toTableFacts(
 async function readDoubts(
   cluster: HBaseCluster,
   { plan, tables, target }: Pick<PreflightFacts, 'tables' | 'target'> & { plan: MigrationPlan },
-): Promise<Pick<PreflightFacts, 'missingClasses' | 'missingCodecs' | 'refusedSchemas'>> {
+): Promise<SchemaDoubts & Pick<PreflightFacts, 'missingCodecs'>> {
   const { coprocessors, storage } = plan.request;
   const copies = new Set(plan.tables.filter((one) => one.targetBefore === 'absent').map(({ table }) => table));
   const others = target.tableNames.filter((table) => !copies.has(table));
@@ -154,7 +160,10 @@ async function readDoubts(
   const copied = tables.filter(({ table }) => copies.has(table)).map(({ source }) => source);
   const schemas = copied.map((source) => toTargetSchema(source, coprocessors, target.facts));
   const [doubts, missingCodecs] = await Promise.all([
-    readSchemaDoubts(withoutCopies, schemas),
+    readSchemaDoubts(
+      withoutCopies,
+      schemas.map((one) => withStorage(one, storage)),
+    ),
     findMissingCodecs(withoutCopies, [...schemas, ...copied.map((source) => withStorage(source, storage))]),
   ]);
   return { ...doubts, missingCodecs };

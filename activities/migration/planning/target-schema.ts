@@ -38,7 +38,7 @@ export function planTargetSchema(
 
 /** Whether the setting is invisible to readers, so that each cluster may have its own value. */
 function isTuning({ setting }: SettingDifference): boolean {
-  const isOfFiles = /^(COMPRESSION(_COMPACT\w*)?|DATA_BLOCK_ENCODING|BLOOMFILTER)$/.test(setting);
+  const isOfFiles = /^(COMPRESSION(_COMPACT\w*)?|DATA_BLOCK_ENCODING|BLOOMFILTER|STORAGE_POLICY)$/.test(setting);
   return isOfFiles || TUNING.has(setting) || setting === GROUP_ATTRIBUTE;
 }
 

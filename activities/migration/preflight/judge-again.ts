@@ -47,7 +47,7 @@ const CHECKS: Check[] = [
 const REPEATED = [
   /^(acl|bug|coprocessor)\./,
   /^cells\.(too-large|hidden|labels-differ|visibility-labels|tags-lost)$/,
-  /^family\.(codec|mob|mob-splits|other-key)$/,
+  /^family\.(codec|mob|mob-splits|other-key|storage)$/,
   /^phoenix\.(other-line|unready-target)$/,
   /^quota\.(off|on-target|not-carried|global)$/,
   /^table\.(coprocessor|split-policy|class|skip-wal)$/,
@@ -63,7 +63,7 @@ const LOSSES = new Set(['quota.not-carried', 'quota.global']);
  * These findings are matched with the plan by their code alone, since their messages contain figures or causes that
  * change over time.
  */
-const VOLATILE = new Set(['quota.on-target', 'surroundings.unreadable']);
+const VOLATILE = new Set(['family.storage', 'quota.on-target', 'surroundings.unreadable']);
 
 /** A finding that was not in the plan. */
 export interface PlanDifference {
@@ -146,6 +146,7 @@ function adviseAtGate({ code }: Finding, facts: PreflightFacts): string | undefi
   const fixes: Record<string, string> = {
     'acl.off': `Switch permissions on for ${name}, and let the users of both gateways read hbase:acl.`,
     'acl.ranger': `Define policies for these tables on ${name}.`,
+    'family.storage': `Give ${name} such storage again.`,
     'quota.off': `Set hbase.quota.enabled=true on ${name}, and restart its master and region servers.`,
     'quota.not-carried': `If ${name} is to have them, set them by \`set_quota\` there after the cutover.`,
     'table.coprocessor': ofClasses,

@@ -71,7 +71,7 @@ interface Context {
 }
 
 interface Rule {
-  code: Exclude<Extract<keyof typeof PREFLIGHT_CODES, `family.${string}`>, 'family.mob'>;
+  code: Exclude<Extract<keyof typeof PREFLIGHT_CODES, `family.${string}`>, 'family.mob' | 'family.storage'>;
   applies: (family: FamilyDescription, context: Context) => boolean;
   message: string;
 }

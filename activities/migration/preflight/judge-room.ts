@@ -4,6 +4,7 @@ import { splitTableName, type TableName } from '../../../workflows/contract/name
 import { formatBytes } from '../../../workflows/contract/quantities.ts';
 import { toRubyString } from '../../../workflows/contract/shell-words.ts';
 import type { PreflightFacts } from '../../facts/facts.ts';
+import { formatSetQuota, isUnderQuota } from '../../facts/space-quotas.ts';
 
 export const NAMESPACE_LIMIT = 'hbase.namespace.quota.';
 
@@ -58,21 +59,22 @@ function isNamed(namespace: string): (one: { name: string }) => boolean {
 }
 
 function judgeSpaceQuotas({ target, tables, surroundings }: PreflightFacts): PreflightFinding[] {
-  return surroundings.target.spaceQuotas.flatMap(({ subject, limitBytes, usedBytes = 0, policy }) => {
-    const [kind = '', name = ''] = subject.split(' ');
-    const inside = tables.filter(({ table }) => name === (kind === 'table' ? table : splitTableName(table).namespace));
+  return surroundings.target.spaceQuotas.flatMap((quota) => {
+    const { subject, limitBytes, usedBytes = 0, policy } = quota;
+    const [, name] = subject.split(' ');
+    const inside = tables.filter(({ table }) => isUnderQuota(table, quota));
     const sum = (counted: typeof inside): number => counted.reduce((bytes, one) => bytes + one.source.sizeBytes, 0);
     // A table that already has rows on the target is included in the used bytes.
     const neededBytes = Math.max(sum(inside), usedBytes + sum(inside.filter((one) => one.target?.hasRows !== true)));
     if (neededBytes <= limitBytes) return [];
     // Advise a limit with room for the wave twice. Once a compaction has replaced the copy's files, the snapshot that
     // keeps the old files counts against the quota too (HB43).
-    const limit = `${Math.ceil((neededBytes + sum(inside)) / 1024 ** 3)}G`;
+    const command = formatSetQuota(quota, neededBytes + sum(inside));
     return preflightFinding('quota.too-small', {
       cluster: target.name,
       subject: `${name} space`,
       message: `With this wave, ${subject} has ${formatBytes(neededBytes)} on ${target.name}, and its space quota is ${formatBytes(limitBytes)}. Its policy ${policy} would stop replication and the clients.`,
-      fix: `On ${target.name}: set_quota TYPE => SPACE, ${kind.toUpperCase()} => ${toRubyString(name)}, LIMIT => '${limit}', POLICY => ${policy}. Growth and later waves need more.`,
+      fix: `On ${target.name}: ${command}. Growth and later waves need more.`,
     });
   });
 }

@@ -6,7 +6,7 @@ import { listClassSettings, listCodecs, toTargetSchema, withStorage } from '../.
 
 /** Reports the schemas that the target cannot accept. Phoenix's classes are covered by the Phoenix checks. */
 export function judgeMigratedSchemas(facts: PreflightFacts): PreflightFinding[] {
-  const { tables, target, request, refusedSchemas } = facts;
+  const { tables, target, request, refusedSchemas, unmetStorage } = facts;
   const { version } = target.facts;
   const missingClasses = facts.missingClasses.filter((name) => !isPhoenixClass(name));
   const schemas = tables.map(({ source }) => toTargetSchema(source, request.coprocessors, target.facts));
@@ -14,10 +14,11 @@ export function judgeMigratedSchemas(facts: PreflightFacts): PreflightFinding[] 
     classes: `Install what is missing on every server of ${target.name}, or take it off the table on the source first. "coprocessors": "none" leaves out all coprocessors.`,
     jars: `Copy the jar to the same path on ${target.name}, and use "coprocessors": "local". Or use "coprocessors": "none".`,
     refused: 'Correct the attribute on the source first.',
+    storage: `Give ${target.name} such storage, or change the setting on the source first. "storage": {"STORAGE_POLICY": "HOT"} (--storage STORAGE_POLICY=HOT) gives the copies the usual policy.`,
   };
   const place = { cluster: target.name, version, level: toClassLevel(version), fixes };
   return [
-    ...judgeSchemas(schemas, { missingClasses, refusedSchemas }, place),
+    ...judgeSchemas(schemas, { missingClasses, refusedSchemas, unmetStorage }, place),
     ...tables.flatMap((table) => judgeStores(table, facts)),
   ];
 }

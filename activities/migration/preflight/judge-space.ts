@@ -2,6 +2,7 @@ import { type PreflightFinding, preflightFinding } from '../../../workflows/cont
 import { judgeDiskUse, toWalSpace } from '../../hbase/disk-use.ts';
 import { judgeNearlyFull } from '../../facts/judge-side.ts';
 import { findingIf, type PreflightFacts } from '../../facts/facts.ts';
+import { findFullQuotas } from '../../facts/space-quotas.ts';
 import { formatBytes, formatDuration } from '../../../workflows/contract/quantities.ts';
 import { isTakenOver } from '../planning/target-schema.ts';
 import { forecastTime } from './judge-time.ts';
@@ -20,7 +21,16 @@ export function judgeSpace(facts: PreflightFacts): PreflightFinding[] {
     ...judgeStagingPlace(facts),
     ...judgeGrowth(facts),
     ...judgeLimit(facts),
+    ...judgeSourceQuotas(facts),
   ];
+}
+
+function judgeSourceQuotas(facts: PreflightFacts): PreflightFinding[] {
+  const copied = facts.tables.filter((table) => !isTakenOver(table, facts));
+  const growing = copied.map(({ table, source }) => ({ table, bytes: source.sizeBytes }));
+  const quotas = facts.surroundings.source.spaceQuotas;
+  const place = { cluster: facts.source.name, quotas, what: 'With the snapshots of this run' };
+  return findFullQuotas(growing, place).map(({ finding }) => finding);
 }
 
 function sumBytes(tables: PreflightFacts['tables']): number {

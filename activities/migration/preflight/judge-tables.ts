@@ -27,6 +27,12 @@ function judgeTable(found: TableFacts, cluster: string): PreflightFinding[] {
         ...place,
       }),
     ),
+    ...findingIf(found.flaw !== undefined, () =>
+      preflightFinding('table.broken-regions', {
+        message: `${table} has ${found.flaw} on ${cluster}, so HBase would neither alter it nor take a snapshot of it.`,
+        ...place,
+      }),
+    ),
     ...judgeDurability(found, cluster),
     ...judgeReplicas(found, cluster),
   ];

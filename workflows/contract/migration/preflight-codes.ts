@@ -107,6 +107,11 @@ export const PREFLIGHT_CODES = {
     'The table is READONLY. A snapshot of it would never end, and would keep the table locked',
     'Turn READONLY off, unless it is the fence of a table whose clients have left: leave such a table out',
   ),
+  'table.broken-regions': row(
+    'error',
+    'For a minute the table has had a hole, an overlap or a closed region. HBase would neither alter it nor take a snapshot of it',
+    'Open a closed region with `assign`. A hole or an overlap needs HBCK2, as its manual says',
+  ),
   'table.skip-wal': row(
     'error',
     '`DURABILITY => SKIP_WAL`: replication never sees these writes',
@@ -156,6 +161,11 @@ export const PREFLIGHT_CODES = {
     'warn',
     'The table names a class for its stores, flushes or compactions that the gateway of the target does not have',
     'Install it on every server of the target, or remove the setting on the source. If only the gateway lacks it, accept it',
+  ),
+  'family.storage': row(
+    'error; warn if it could not be tried',
+    "The target's HDFS cannot store a family as its `STORAGE_POLICY`, `DFS_REPLICATION` or `ERASURE_CODING_POLICY` says. Its first flush would abort one region server after another",
+    'Give the target such storage, or change the setting on the source first. `--storage STORAGE_POLICY=HOT` gives the copies the usual policy',
   ),
   'family.codec': untriedRow(
     'warn',
@@ -526,6 +536,11 @@ export const PREFLIGHT_CODES = {
   'quota.too-small': row(
     'info',
     'With the wave, a namespace on the target exceeds its limit of tables or regions, also one that comes from the source. Or the wave exceeds a space quota',
+    'Raise it by the command of the finding',
+  ),
+  'quota.no-room': row(
+    'warn',
+    "The run's snapshots count against a space quota of the source after a compaction, and would exceed it",
     'Raise it by the command of the finding',
   ),
   'quota.global': row(

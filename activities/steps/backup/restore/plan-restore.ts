@@ -18,6 +18,7 @@ import { addPeers } from '../../../facts/add-peers.ts';
 import { readMove } from '../../../facts/moved-table.ts';
 import { findForgotten } from '../../../facts/phoenix.ts';
 import { requireAcceptable } from '../../../facts/require-acceptable.ts';
+import { withUsualStorage } from '../../../facts/storage-needs.ts';
 import { readSchemaDoubts } from '../../../facts/table-classes.ts';
 import { defineActivity, type StepWorld } from '../../../step/define-step.ts';
 import type { PeeredFacts, HBaseCluster } from '../../../hbase/cluster.ts';
@@ -215,6 +216,7 @@ async function readKnown(
   const clusters = [...inventory.clusters.values()];
   const names = tables.map(({ as }) => as);
   const schemas = tables.map(({ as, backedUp }) => ({ ...backedUp, table: as }));
+  const doubts = await readSchemaDoubts(cluster, schemas, names);
   return {
     ...known,
     cluster: known.request.cluster,
@@ -223,7 +225,7 @@ async function readKnown(
       replaced: names.filter((name) => existing.includes(name)),
       known: listHeld(tables.find(({ as }) => isPhoenixCatalogue(as))?.record ?? known.record),
     }),
-    doubts: await readSchemaDoubts(cluster, schemas, names),
+    doubts,
     surroundings: await cluster.readSurroundings(names),
     protectedClusters: clusters.filter((one) => one.protected).map(({ name }) => name),
     otherClusters: clusters.map(({ name }) => name).filter((name) => name !== known.request.cluster),
@@ -232,7 +234,8 @@ async function readKnown(
       const byScratch =
         known.request.toMs !== undefined ||
         (await needsScratchForScopes({ ...table, found }, { cluster, root, peers: known.facts.peers }));
-      return { ...table, found, byScratch };
+      const unmet = doubts.unmetStorage?.filter((one) => one.table === table.as) ?? [];
+      return { ...table, found, byScratch, schemaChange: withUsualStorage(table.schemaChange, unmet) };
     }),
   };
 }

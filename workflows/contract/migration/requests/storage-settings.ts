@@ -15,6 +15,9 @@ export const storageSchema = z.strictObject(
       .optional()
       .describe('How the keys in a block are encoded.'),
     BLOOMFILTER: oneOf(['NONE', 'ROW', 'ROWCOL']).optional().describe('What the bloom filter of a store file holds.'),
+    STORAGE_POLICY: oneOf(['HOT', 'WARM', 'COLD', 'ONE_SSD', 'ALL_SSD'])
+      .optional()
+      .describe('The kind of disks on which HDFS keeps the store files.'),
     // The HBase master refuses a table whose block size is outside this range (`TableDescriptorChecker`).
     BLOCKSIZE: wholeNumber({ least: 1_024, most: 16 * 2 ** 20 })
       .optional()
