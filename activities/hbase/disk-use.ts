@@ -1,3 +1,4 @@
+import { DISK_LIMIT_RANGE } from '../../workflows/contract/migration/messages.ts';
 import type { ClusterFacts } from './cluster.ts';
 import type { DiskSpace } from './fact-verbs.ts';
 
@@ -9,6 +10,7 @@ export const WARNING_PERCENT = 75;
  * threshold is reported again when it is reached (H13).
  */
 export const BLOCKING_THRESHOLDS = [85, 90, 95, 99] as const;
+const MIN_DEFAULT_LIMIT = 90;
 /**
  * A disk is ample if its free space is this many times `needBytes`, and it will not be full soon. The thresholds do not
  * apply to an ample disk.
@@ -52,6 +54,13 @@ export function toWalSpace({
   freeBytes,
 }: Pick<ClusterFacts, 'walDisk' | keyof DiskSpace>): DiskSpace {
   return walDisk ?? { capacityBytes, freeBytes };
+}
+
+/** Halfway between today's use and a full disk. It is above the first threshold, so an alert comes first. */
+export function chooseDiskLimit({ capacityBytes, freeBytes }: DiskSpace): number | undefined {
+  if (!capacityBytes || freeBytes === null) return undefined;
+  const halfway = Math.ceil(100 - (50 * freeBytes) / capacityBytes);
+  return Math.min(DISK_LIMIT_RANGE.most, Math.max(MIN_DEFAULT_LIMIT, halfway));
 }
 
 /** @param reported the thresholds that were reported and not cleared since, including the warning threshold. */

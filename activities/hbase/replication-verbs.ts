@@ -121,7 +121,16 @@ export type KeyIdentity = z.output<typeof keyIdentity>;
 export const wal = z.object({ name: text, group: text, startedMs: count });
 
 /** `isNext` marks the oldest WAL of a group, which the peer is shipping. */
-export const queuedWal = z.object({ name: text, bytes: count, shippedBytes: count, isNext: z.boolean() });
+export const queuedWal = z.object({
+  name: text,
+  bytes: count,
+  shippedBytes: count,
+  isNext: z.boolean(),
+  /** Only for the next WAL: no server writes to it any more. */
+  isClosed: z.boolean().optional(),
+  /** Only for the next WAL: its file is in none of its places. */
+  isMissing: z.boolean().optional(),
+});
 export type QueuedWal = z.output<typeof queuedWal>;
 
 /** WALs of user tables in the folder of a dead server, whose recovery is still running or has stopped halfway. */

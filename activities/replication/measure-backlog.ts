@@ -28,7 +28,10 @@ export function measureBacklog(
 
 /** Lists each queued WAL once, with the position of the slowest of these peers. */
 export async function measureQueuedWals(source: HBaseCluster, peerIds: readonly PeerId[]): Promise<QueuedWal[]> {
-  const wals = (await Promise.all(peerIds.map((id) => source.measureQueuedWals(id)))).flat();
+  return toSlowest((await Promise.all(peerIds.map((id) => source.measureQueuedWals(id)))).flat());
+}
+
+export function toSlowest(wals: readonly QueuedWal[]): QueuedWal[] {
   return [...new Map(wals.toSorted((a, b) => b.shippedBytes - a.shippedBytes).map((wal) => [wal.name, wal])).values()];
 }
 

@@ -159,11 +159,12 @@ export function readPeerQueues(state: ClusterState, id: string): PeerQueues {
 export function measureQueuedWals(state: ClusterState, id: string) {
   const groups = state.queues.filter(({ peer }) => peer === id).flatMap((queue) => [...queue.groups.values()]);
   return groups.flatMap(({ wals, position }) =>
-    wals.map(({ name, entries }, at) => ({
+    wals.map(({ name, entries, closed, isDeleted }, at) => ({
       name,
       bytes: entries.length * ENTRY_BYTES,
       shippedBytes: at === 0 ? position * ENTRY_BYTES : 0,
       isNext: at === 0,
+      ...(at === 0 && { isClosed: closed, isMissing: isDeleted === true }),
     })),
   );
 }

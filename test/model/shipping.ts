@@ -59,6 +59,7 @@ function readBatch(source: Source): void {
   const peer = state.peers.get(queue.peer);
   if (!peer || !state.queues.includes(queue) || !canShip(state, queue)) return stopShipping(source);
   const first = group.wals[0];
+  if (first?.isDeleted) return stopShipping(source);
   if (first && group.position >= first.entries.length && first.closed) return leaveWal(source);
   const batch = group.read ?? read(state, peer, group);
   if (batch.entries === 0) return stopShipping(source);

@@ -36,11 +36,13 @@ module TemporalHBase
         names = wals.sort_by { |wal| wal['startedMs'] }.map { |wal| wal['name'] }
         position = queues.position(queue, names.first)
         open_bytes = paths.key?(names.last) ? @wals.written_bytes(paths[names.last]) : 0
-        names.map do |name|
-          shipped = name == names.first ? position : 0
-          { 'name' => name, 'isNext' => name == names.first, 'shippedBytes' => shipped,
-            'bytes' => [sizes[name], shipped, name == names.last ? open_bytes : 0].max }
+        first, *later = names.map do |name|
+          { 'name' => name, 'isNext' => false, 'shippedBytes' => 0, 'bytes' => [sizes[name], name == names.last ? open_bytes : 0].max }
         end
+        first.update('isNext' => true, 'shippedBytes' => position, 'bytes' => [first['bytes'], position].max,
+                     'isClosed' => queue['recovered'] || !later.empty?,
+                     'isMissing' => !paths.key?(first['name']) && !@wals.old?(first['name']))
+        [first, *later]
       end.flatten
     end
 

@@ -156,6 +156,10 @@ module TemporalHBase
       found.size == names.size ? found : old_wals
     end
 
+    def old?(name)
+      find_old([name]).any? { |status| status.getPath.getName == name }
+    end
+
     # A server that lives begins a WAL every hour, and each step of a recovery moves or closes a file.
     def gone_by(folder, wals)
       begun = wals.map { |status| started_ms(status) }.max

@@ -10,6 +10,8 @@ import type { StepContext } from '../../step/context.ts';
 const EVERY_MS = 30_000;
 const TABLES_AT_ONCE = 8;
 
+type Clusters = Record<'source' | 'target', HBaseCluster>;
+
 /**
  * Watches for a target table that is disabled or READONLY. One such table stops the peer's queue for all tables, and
  * HBase retries for ever (HB16).
@@ -17,23 +19,36 @@ const TABLES_AT_ONCE = 8;
  * @returns a function that names such a table, if there is one.
  */
 export function watchClosedTargets(
-  { source, target }: { source: HBaseCluster; target: HBaseCluster },
+  clusters: Clusters,
   ctx: StepContext,
 ): (peers: readonly PeerInfo[]) => Promise<string | undefined> {
   let checkedMs = ctx.nowMs();
-  let closed: TableName | undefined;
-  // Ignore a table that refuses writes on the source too: its copy has the same state, and there is nothing to ship.
-  const isInTheWay = async (table: TableName): Promise<boolean> =>
-    refusesWrites(await target.readTable(table)) && !refusesWrites(await source.readTable(table));
+  let closed: TableDescription | undefined;
   return async (peers) => {
     if (ctx.nowMs() - checkedMs >= EVERY_MS) {
-      const items = peers.flatMap(({ tables }) => tables.map(({ table }) => table));
-      const found = await inParallel({ items, limit: TABLES_AT_ONCE }, isInTheWay);
-      closed = items[found.indexOf(true)];
+      [closed] = await listClosedTargets(
+        clusters,
+        peers.flatMap(({ tables }) => tables.map(({ table }) => table)),
+      );
       checkedMs = ctx.nowMs();
     }
-    return closed && `${closed} is disabled or READONLY on ${target.name}, which stops the peer until it takes writes`;
+    return (
+      closed &&
+      `${closed.table} is disabled or READONLY on ${clusters.target.name}, which stops the peer until it takes writes`
+    );
   };
+}
+
+/** Leaves out a table that refuses writes on the source too: its copy has the same state, and there is nothing to ship. */
+export async function listClosedTargets(
+  { source, target }: Clusters,
+  tables: readonly TableName[],
+): Promise<TableDescription[]> {
+  const found = await inParallel({ items: tables, limit: TABLES_AT_ONCE }, async (table) => {
+    const copy = await target.readTable(table);
+    return copy && refusesWrites(copy) && !refusesWrites(await source.readTable(table)) ? [copy] : [];
+  });
+  return found.flat();
 }
 
 function refusesWrites(found: TableDescription | undefined): boolean {

@@ -13,6 +13,7 @@ import type { RunId } from '../../../workflows/contract/names.ts';
 import { shareMappers } from '../../copying/share-mappers.ts';
 import { withStorage } from '../../facts/table-classes.ts';
 import type { TableDescription } from '../../hbase/cluster.ts';
+import { chooseDiskLimit, toWalSpace } from '../../hbase/disk-use.ts';
 import { toSharedUri } from '../../hbase/nameservices.ts';
 import { withSettings } from '../../hbase/table-settings.ts';
 import type { Inventory } from '../../inventory/inventory.ts';
@@ -64,6 +65,8 @@ export function buildPlan(parts: PlanParts): MigrationPlan {
   const { stagingRoot, wayBack, unshippedFolder, newTables, disablesMoved } = parts;
   const senders =
     parts.senders ?? facts.senders?.found.flatMap(({ name, incoming }) => (incoming.length > 0 ? name : [])) ?? [];
+  const limitPercent =
+    request.diskLimitPercent === undefined ? chooseDiskLimit(toWalSpace(facts.source.facts)) : undefined;
   const plan: Omit<MigrationPlan, 'digest'> = {
     formatVersion: 1,
     runId,
@@ -81,6 +84,7 @@ export function buildPlan(parts: PlanParts): MigrationPlan {
     writeProof: toWriteProof(request),
     ...(wayBack && { wayBack }),
     ...(disablesMoved && { disablesMoved }),
+    ...(limitPercent !== undefined && { defaultDiskLimitPercent: limitPercent }),
     ...(unshippedFolder !== undefined && { unshippedFolder }),
     ...(newTables && { newTables }),
     ...(senders.length > 0 && { senders }),

@@ -1,6 +1,6 @@
 import { OWN_PREFIX } from '../../../workflows/contract/names.ts';
 import type { RunRef } from '../../../workflows/contract/run.ts';
-import { REFUSED_BATCHES, type WatchEvent } from '../../../workflows/contract/migration/run-watch.ts';
+import { REFUSED_BATCHES, STALLED, type WatchEvent } from '../../../workflows/contract/migration/run-watch.ts';
 
 /**
  * The checks of the watch. Each runs in its own loop, so that a slow or failing check does not delay the others. Above
@@ -86,7 +86,9 @@ export function toBlind({ kind, seenAtMs, why }: CheckState): WatchEvent {
  * operator acts: a removed peer has lost its WALs, a dropped table has lost its rows, and a bulk load is in no queue.
  */
 const LIFTED: Record<CheckKind, RegExp> = {
-  disk: new RegExp(`^(disk-(?!.*:target)|no-servers:source|hfile-refs:|peer-lags:${OWN_PREFIX}|${REFUSED_BATCHES})`),
+  disk: new RegExp(
+    `^(disk-(?!.*:target)|no-servers:source|hfile-refs:|${STALLED}:|peer-lags:${OWN_PREFIX}|${REFUSED_BATCHES})`,
+  ),
   'target-disk': /^(disk-.*|no-servers):target/,
   peers: /^(peer-changed:.*:(widened|moved|disabled)|(marker|tables)-taken:.*|unguarded(:second)?)$/,
   schemas: /^(schema-changed|table-rewritten|not-replicated):/,

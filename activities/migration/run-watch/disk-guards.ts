@@ -5,7 +5,7 @@ import { Failure } from '../../../workflows/contract/failure.ts';
 import type { JobKey, Jobs, JobSpec, JobState } from '../../jobs/jobs.ts';
 import type { RunRecord } from '../../run-record/run-record.ts';
 import type { StepContext } from '../../step/context.ts';
-import type { StepWorld } from '../../step/define-step.ts';
+import type { RunSide, StepWorld } from '../../step/define-step.ts';
 import { WORTH_PERCENT } from './held-wals.ts';
 
 /** The name under which a guard stores its result in the run record, before it removes the peers. */
@@ -86,6 +86,11 @@ async function tryToKeep(site: GuardSite, place: string, apartFrom?: JobKey): Pr
 /** Returns when a guard removed the run's peers, or undefined if none has. */
 export async function readGivenUp(record: RunRecord): Promise<{ at: string } | undefined> {
   return (await record.readKept(RESULT))?.value as { at: string } | undefined;
+}
+
+/** Call it before an operator's `resume` adds the peers again, so that guards start and cutovers are allowed again. */
+export async function forgetGivenUp({ cluster, record }: RunSide): Promise<void> {
+  await cluster.files.remove(record.keptPath(RESULT));
 }
 
 /** Starts a new guard if the last one has ended, for example in a reboot. Each guard gets a new job key (I7). */

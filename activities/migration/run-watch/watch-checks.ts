@@ -1,11 +1,7 @@
 import type { PeerId } from '../../../workflows/contract/names.ts';
 import type { HeldWals, Locality, ReplicationBacklog, StepProgress } from '../../../workflows/contract/progress.ts';
 import type { Side } from '../../../workflows/contract/run.ts';
-import {
-  REFUSED_BATCHES,
-  type WatchEvent,
-  type WatchRunInput,
-} from '../../../workflows/contract/migration/run-watch.ts';
+import { type WatchEvent, type WatchRunInput } from '../../../workflows/contract/migration/run-watch.ts';
 import type { StepWorld } from '../../step/define-step.ts';
 import type { HBaseCluster, PeerInfo, PeerQueues } from '../../hbase/cluster.ts';
 import type { RunRecord } from '../../run-record/run-record.ts';
@@ -28,8 +24,7 @@ import { type PhoenixWatch, watchPhoenix } from './watch-phoenix.ts';
 import { type PlanWatch, watchPlan } from './watch-plan.ts';
 import { type ProvenWatch, watchReplaced } from './watch-replaced.ts';
 import { type SchemaWatch, watchSourceSchemas, watchTargetSchemas } from './watch-schemas.ts';
-import { judgeStuck, type NextWal, trackNext } from './stuck-wals.ts';
-import { judgeRefused, type Shipping } from './watch-shipping.ts';
+import { judgeRefused, type Shipping, startShipping } from './watch-shipping.ts';
 import type { CheckKind } from './check-state.ts';
 import { type TargetWritesWatch, watchArrivalsStart, watchTargetWrites } from './watch-target-writes.ts';
 import { watchTwins } from './watch-twins.ts';
@@ -52,7 +47,6 @@ export interface RunWatch extends SchemaWatch, PhoenixWatch, LinksWatch, Servers
   samples: Record<Side, readonly WalSample[]>;
   /** The number of bulk-loaded files in each peer's queue, and since when that queue has had any. */
   refs: Map<PeerId, { count: number; sinceMs: number }>;
-  nextWals?: readonly NextWal[];
   shipping: Shipping;
   heldWals?: HeldWals;
   /** The WALs held on the target. They are stored separately, since the target's check may finish first. */
@@ -107,7 +101,7 @@ export function startWatch(input: WatchRunInput, world: StepWorld): RunWatch {
     samples: { source: [], target: [] },
     refs: new Map(),
     targetWals: input.heldWals?.target,
-    shipping: { isRefused: seen.includes(REFUSED_BATCHES) },
+    shipping: startShipping(seen),
     rootDirs: {},
     provenTables: { source: new Map(), target: new Map() },
     clearAtMs: {},
@@ -161,9 +155,12 @@ async function checkSourceDisk(watch: RunWatch): Promise<WatchEvent[]> {
   const enabled = shipped.filter(([id]) => shippingPeers.some((peer) => peer.id === id));
   const waiting = enabled.map(([, ofPeer]) => ofPeer);
   watch.backlog = waiting.length === 0 ? undefined : measureBacklog(waiting, nowMs, watch.shipping.wals);
-  watch.nextWals = trackNext(watch.nextWals, { queues: enabled, nowMs, seen: input.seen });
-  const stuck = judgeStuck(watch.nextWals, { nowMs, target: run.target });
-  return [...events, ...judgeStuckRefs(watch.refs, nowMs), ...stuck, ...judgeRefused(watch, shippingPeers)];
+  return [
+    ...events,
+    ...judgeStuckRefs(watch.refs, nowMs),
+    ...watch.shipping.stalls,
+    ...judgeRefused(watch, shippingPeers),
+  ];
 }
 
 /** Checks the target's disk, which fills with the copied tables and with the WALs that are kept for the proofs. */

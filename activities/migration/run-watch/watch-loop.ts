@@ -92,11 +92,10 @@ async function watchOn(state: WatchLoop): Promise<WatchEvent> {
   const { input, watch } = state;
   const pause = (ms: number): Promise<void> => sleepOn(state, ms);
   const loops = [...checks.map((check) => keepChecking(state, check)), watchForBlindChecks(state, checks)];
-  const listPeerIds = (): string[] => listShippingPeers(watch).map(({ id }) => id);
   loops.push(
     keepProbingLag(watch, pause),
     keepReadingLocality(watch, pause),
-    keepReadingShipping(watch, { listPeerIds, pause }),
+    keepReadingShipping(watch, { listPeers: () => listShippingPeers(watch), pause }),
     ...[input.run.source, input.run.target].map((cluster) => keepFindingSilentServers(watch, { cluster, pause })),
   );
   if (input.arrival) loops.push(keepProvingArrivals(watch, pause));

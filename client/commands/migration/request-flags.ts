@@ -49,7 +49,9 @@ export const REQUEST_FLAGS: FlagParametersForType<RequestFlags, AppContext> = {
   totalBandwidthMb: count('MB/s of all copies together (default: no limit)'),
   peerBandwidthMb: count('MB/s that each region server replicates (default: no limit)'),
   compareMappers: count('Mappers that read each cluster for compares (default: 32)'),
-  diskLimitPercent: count("Use of the source's disk at which the run undoes itself (default: never)"),
+  diskLimitPercent: count(
+    "Use of the source's disk at which the run gives up its WALs (default: halfway to full, and at least 90)",
+  ),
   quietHours: text(
     'Hours in which no copy, compare or cutover starts, comma-separated (default: none)',
     'MON-FRI 08:00-18:00',
@@ -76,7 +78,7 @@ export const REQUEST_FLAGS: FlagParametersForType<RequestFlags, AppContext> = {
   carry: text('What the tables keep beside their rows: quotas, groups, acls (default: none)', 'quotas,groups,acls'),
   adopt: text('Tables that have data on the target, to compare and repair there (default: none)', 'shop:orders'),
   storage: text(
-    'COMPRESSION, DATA_BLOCK_ENCODING, BLOOMFILTER and BLOCKSIZE of the copies (default: those of the source)',
+    'COMPRESSION, DATA_BLOCK_ENCODING, BLOOMFILTER, BLOCKSIZE and STORAGE_POLICY of the copies (default: as on the source)',
     'COMPRESSION=ZSTD',
   ),
   alertTo: text(

@@ -15,7 +15,14 @@ export interface CopyForecast extends CopiedBytes {
 
 /** A figure is shown only if its uncertainty is at most this fraction of it. */
 const TOLERANCE = 0.1;
-const ON_TARGET: ReadonlySet<TablePhase> = new Set(['restore', 'restored', 'verified', 'mismatch', 'cut-over']);
+const ON_TARGET: ReadonlySet<TablePhase> = new Set([
+  'restore',
+  'restored',
+  'verified',
+  'stalled',
+  'mismatch',
+  'cut-over',
+]);
 const STARTED: ReadonlySet<TablePhase> = new Set(['copying', 'snapshot', 'export']);
 
 /** Returns undefined while the planned sizes of these tables are too imprecise. */

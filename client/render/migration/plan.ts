@@ -1,9 +1,10 @@
 import { toTablePace } from '../../../workflows/contract/copy.ts';
-import type {
-  BusiestServer,
-  MigrationPlan,
-  PlannedTable,
-  PlanReport,
+import {
+  type BusiestServer,
+  getDiskLimitPercent,
+  type MigrationPlan,
+  type PlannedTable,
+  type PlanReport,
 } from '../../../workflows/contract/migration/plan.ts';
 import { META_TABLE, wantsRedirect } from '../../../workflows/contract/migration/hold.ts';
 import { describeReopenings } from '../../../workflows/contract/migration/reopenings.ts';
@@ -85,10 +86,14 @@ function formatWave(plan: MigrationPlan, maxTables: number): string[] {
   const restBytes = rest.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
   const restMappers = Math.max(0, ...rest.map((table) => countMappers(table, plan)));
   const eachOfRest = restMappers === 0 ? '' : ` and up to ${plural(restMappers, 'mapper')} each`;
+  const limitPercent = getDiskLimitPercent(plan);
   return toSection(`plan ${digest}`, [
     `${source.name} (${source.version}) → ${target.name} (${target.version})`,
     ...tables.slice(0, maxTables).map((table) => formatTable(table, plan)),
     ...(rest.length === 0 ? [] : [`and ${rest.length} more, with ${formatBytes(restBytes)}${eachOfRest}`]),
+    ...(limitPercent === undefined
+      ? []
+      : [`gives up its WALs if the disk of ${source.name} gets ${limitPercent} % full`]),
   ]);
 }
 

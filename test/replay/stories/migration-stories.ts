@@ -177,6 +177,18 @@ export async function firstRunOf({ env }: Stage, handle: Handle): Promise<Workfl
   return env.temporal.client.workflow.getHandle(handle.workflowId, raw.workflowExecutionInfo?.firstRunId ?? '');
 }
 
+/** The run either gives up by itself, or removes its peers and is then cancelled. */
+async function atDiskLimit(stage: Stage): Promise<WorkflowHandle> {
+  const handle = await inStep(stage, { diskLimitPercent: 90 });
+  const { state } = stage.source;
+  stage.source.mutate(TABLES[0], { row: '10', family: 'd', qualifier: '61', type: 'put', value: '00' });
+  state.traits.capacityBytes = 1_000;
+  state.fileSystem.usedBytes = 950;
+  const { phase } = await until(handle, (status) => status.phase === 'failed' || isBlockedBy('held')(status));
+  if (phase !== 'failed') await handle.executeUpdate('cancelMigration', { args: [{ by: 'ann' }] });
+  return ended(handle);
+}
+
 /** The target has an earlier copy of the table that comes later. */
 async function withLaterTable(stage: Stage): Promise<WorkflowHandle> {
   const handle = await inStep(stage, { acceptWarnings: [...ACCEPTED, 'target.earlier-copy'] });
@@ -276,6 +288,7 @@ export const MIGRATION_STORIES: Stories = {
     },
     failed: launched('replicateTables', { source: 'old' }),
     'failed-cancelled-with-a-later-table': withLaterTable,
+    'failed-at-the-disk-limit': atDiskLimit,
     'failed-cancelled-by-message': async (stage) => {
       const handle = await inStep(stage);
       await handle.executeUpdate('cancelMigration', { args: [{ by: 'ann' }] });

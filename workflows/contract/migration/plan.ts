@@ -213,6 +213,8 @@ export interface MigrationPlan {
    * since its operator has planned with readable tables.
    */
   disablesMoved?: true | undefined;
+  /** The disk limit of a request that names none. Absent if the disk has no known size, and before 1.0.0. */
+  defaultDiskLimitPercent?: number | undefined;
   /** Only for a failback: the folder on this run's target into which the failover exported the unshipped writes. */
   unshippedFolder?: string | undefined;
   /**
@@ -337,4 +339,9 @@ export interface ReplannedTable {
    * True if the target has the table with the source's current schema, so that its rows can be compared and repaired.
    */
   isOnTarget: boolean;
+}
+
+/** The limit from the start of the run. `changeCopyLimits` may have replaced it. */
+export function getDiskLimitPercent({ request, defaultDiskLimitPercent }: MigrationPlan): number | undefined {
+  return request.diskLimitPercent ?? defaultDiskLimitPercent;
 }

@@ -18,6 +18,9 @@ export const NO_TWIN = 'no-twin';
  */
 export const PLAN_OUTDATED = 'plan-outdated';
 
+/** The blocker code of replication that has made no progress for two minutes. */
+export const STALLED = 'stalled';
+
 export interface WatchRunInput extends Partial<CopiedLoads> {
   run: RunRef;
   peerIds: PeerId[];
@@ -156,6 +159,8 @@ export type WatchEvent = {
     | 'schema-changed'
     | 'peer-changed'
     | 'peer-lags'
+    /** A queue of the run's peers stands still. */
+    | 'stalled'
     | 'marker-taken'
     | 'tables-taken'
     /** The cutover would break someone else's replication. */

@@ -150,12 +150,18 @@ const ROWS = {
     failover: 'stops',
   },
   'peer-removed': {
-    what: 'the peer is removed',
+    what: 'the peer is removed, or WALs that it still needs are deleted',
     blocker: 'peer-changed',
     migration: 'cancelMigration and start again: the WALs that the peer kept are lost',
     replication: 'send resume to add it again; or cancelMigration',
     wayBack: 'there is no way back any more: send completeMigration',
     failover: 'stops',
+  },
+  stalled: {
+    what: 'replication stands still for two minutes, as for a READONLY or disabled table on the target',
+    blocker: 'stalled',
+    ...forAll('do what the blocker says; this is lifted as soon as replication moves'),
+    failover: 'continues',
   },
   'hfile-refs': {
     what: 'bulk-loaded files wait in the queue of the peer',
@@ -225,9 +231,15 @@ export function toEventName(
     if (table === undefined) return 'phoenix-table';
     return detail === 'scope' ? 'scope-removed' : detail === 'lacks' ? 'target-lacks-family' : 'schemas-differ';
   }
-  if (kind === 'peer-changed') return detail === 'removed' || detail === 'disabled' ? `peer-${detail}` : kind;
+  if (kind === 'peer-changed' && isPeerLost(key)) return 'peer-removed';
+  if (kind === 'peer-changed') return detail === 'disabled' ? 'peer-disabled' : kind;
   if (kind === 'bulk-load') return isRefused ? 'bulk-load-lost' : kind;
   return BY_KIND[kind];
+}
+
+/** Whether the event says that a peer will never ship the writes that it had kept. */
+export function isPeerLost(key: string): boolean {
+  return key.startsWith('peer-changed:') && (key.endsWith(':removed') || key.endsWith(':wals-lost'));
 }
 
 const BY_KIND: Partial<Record<SeenEvent['kind'], WatchedEventName>> = {
@@ -236,6 +248,7 @@ const BY_KIND: Partial<Record<SeenEvent['kind'], WatchedEventName>> = {
   'unlogged-writes': 'unlogged-writes',
   'metrics-unreadable': 'unlogged-writes',
   'target-writes': 'target-writes',
+  stalled: 'stalled',
   'hfile-refs': 'hfile-refs',
   'marker-taken': 'marker-taken',
   'tables-taken': 'tables-taken',

@@ -3,6 +3,8 @@ import { withoutCancellation } from '../../../hbase/request-scope.ts';
 import { unlessGone } from '../../../hbase/unless-gone.ts';
 import { defineStep, type RunSide } from '../../../step/define-step.ts';
 import { requireNotCutOver } from '../../../migration/fencing/marks.ts';
+import { forgetGivenUp } from '../../../migration/run-watch/disk-guards.ts';
+import { ownName } from '../../../names/own-names.ts';
 import { requireNoted } from '../../../run-record/require-noted.ts';
 import { addBetweenRolls } from '../../../replication/add-between-rolls.ts';
 import { closeOpenWals } from '../../../replication/close-wals.ts';
@@ -45,6 +47,7 @@ export const addPeer = defineStep({
     if (check.isBegun) await removePeer({ cluster, world: { ctx } }, peer.id);
     const found = await readPeer(cluster, peer.id);
     if (found === undefined) {
+      if (peer.id === ownName(run.runId)) await forgetGivenUp({ cluster, record });
       const tables = peer.tables.map(({ table }) => table);
       const settings = await choosePeerSettings(cluster, tables);
       // Roll the WALs first. A new peer ships the open WALs from their beginning, including edits that a truncate may

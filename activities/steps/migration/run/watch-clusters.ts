@@ -1,4 +1,8 @@
-import { getNewTablesWatch, type MigrationPlan } from '../../../../workflows/contract/migration/plan.ts';
+import {
+  getDiskLimitPercent,
+  getNewTablesWatch,
+  type MigrationPlan,
+} from '../../../../workflows/contract/migration/plan.ts';
 import type { WatchClustersInput, WatchRunInput } from '../../../../workflows/contract/migration/run-watch.ts';
 import type { TableName } from '../../../../workflows/contract/names.ts';
 import type { RunRef } from '../../../../workflows/contract/run.ts';
@@ -54,7 +58,7 @@ function withPlan(
     ...(gate?.rechecksPlan && {
       recheck: { ...plan, tables: wave, request: { ...request, acceptWarnings: gate.acceptWarnings } },
     }),
-    diskLimitPercent: input.tunedDiskLimitPercent ?? request.diskLimitPercent,
+    diskLimitPercent: input.tunedDiskLimitPercent ?? getDiskLimitPercent(plan),
     newTables,
   };
 }

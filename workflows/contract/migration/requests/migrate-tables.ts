@@ -170,7 +170,7 @@ export const requestSchema = z.strictObject({
   diskLimitPercent: wholeNumber(DISK_LIMIT_RANGE)
     .optional()
     .describe(
-      "Use of the source's disk at which the run undoes itself, so that the WALs it keeps can go (default: never).",
+      "Use of the source's disk at which a migration undoes itself, and a replication removes its peers, so that their WALs can go (default: halfway to full, and at least 90).",
     ),
   quietHours: quietHours.optional().describe('Hours in which no copy, compare or cutover starts (default: none).'),
   acceptWarnings,

@@ -1,8 +1,10 @@
-import { CancellationScope, condition } from '@temporalio/workflow';
+import { CancellationScope, condition, patched } from '@temporalio/workflow';
+import { getDiskLimitPercent } from '../../../contract/migration/plan.ts';
 import type { SeenEvent, WatchEvent } from '../../../contract/migration/run-watch.ts';
 import { toEventName, type WatchedEventName } from '../../../contract/migration/watched-events.ts';
 import { formatDuration } from '../../../contract/quantities.ts';
-import { failWith } from '../../workflow-failure.ts';
+import { step } from '../../step-proxies.ts';
+import { failWith, toCause } from '../../workflow-failure.ts';
 import { kindOf } from '../run-kind.ts';
 import { getWave, type Run } from '../run.ts';
 import { STANDING_WHOLE_EVERY_MS } from '../verify/proofs.ts';
@@ -58,7 +60,7 @@ function raiseProblem(run: Run, problem: SeenEvent): void {
     case 'disk-hold':
       return blockForDisk(run, message);
     case 'disk-limit':
-      return void giveUpAtDiskLimit(run, message);
+      return void answerDiskLimit(run, problem);
     case 'unlogged-writes':
       if (!plan.request.acceptWarnings.includes('writes.unlogged')) return outdateAllProofs(run, message);
       return tracker.notice(
@@ -74,6 +76,7 @@ function raiseProblem(run: Run, problem: SeenEvent): void {
       return takeTargetWrites(run, problem);
     case 'table-dropped':
     case 'hfile-refs':
+    case 'stalled':
     case 'schema-changed':
     case 'peer-changed':
     case 'marker-taken':
@@ -110,8 +113,9 @@ function resolveProblem(run: Run, problem: SeenEvent): void {
   else if (kind !== 'disk-hold') showOpenProblems(run, problem);
   // The other cluster's disk is still full. Update the blocker, unless an operator has lifted it.
   else if (tracker.isBlockedBy('disk')) blockForDisk(run, others.at(-1)?.message ?? '');
-  if (kind === 'disk-warning' || kind === 'table-rewritten') return;
-  tracker.notice(`resolved: ${problem.message}`);
+  // A stall whose cause has changed is still a stall.
+  if (kind === 'disk-warning' || kind === 'table-rewritten' || (kind === 'stalled' && others.length > 0)) return;
+  tracker.notice(`no longer so: ${problem.message}`);
   const when = kindOf(tracker.status).isStanding ? 'at the next compare' : 'before the cutover';
   if (mayHaveMissedWrites(problem)) {
     if (kindOf(tracker.status).isStanding) proofs.outdate(getWave(run).map((planned) => planned.table));
@@ -156,21 +160,38 @@ function blockForDisk(run: Run, message: string): void {
 }
 
 /**
- * Aborts the run before the disk of a production cluster fills up. That releases the retained WALs, and gives up the
- * copies (H13). A running cutover may finish first, because it ends soon and also frees the disk.
+ * Releases the retained WALs before the disk of a production cluster fills up (H13). A running cutover may finish first,
+ * because it ends soon and also frees the disk.
  */
-function giveUpAtDiskLimit({ requests, tracker, plan }: Run, message: string): Promise<void> {
+function answerDiskLimit(run: Run, { message }: SeenEvent): Promise<void> {
+  const { requests, tracker, plan, state } = run;
   // The watch that reported the limit may be restarted meanwhile, which must not cancel this wait.
   return CancellationScope.nonCancellable(async () => {
     if (tracker.status.phase === 'cutting-over') await condition(() => tracker.status.phase !== 'cutting-over');
     if (requests.isPastNoReturn || requests.isEndingOrEnded || requests.isStopping) return;
-    const given = kindOf(tracker.status).isWayBack
-      ? 'the way back'
-      : 'its replication peer, and undid what it had made';
-    const limitPercent = requests.copyLimits.diskLimitPercent ?? plan.request.diskLimitPercent;
-    const limit = `The limit of ${limitPercent} % is reached: the run gave up ${given}.`;
-    requests.giveUp(failWith('disk.limit', `${message} ${limit}`));
+    const { isWayBack, isStanding } = kindOf(tracker.status);
+    const reached = `${message} The limit of ${requests.copyLimits.diskLimitPercent ?? getDiskLimitPercent(plan)} % is reached`;
+    const hasStandby = isStanding && !isWayBack && state.comparedAtMs !== undefined;
+    if (hasStandby && patched('limit-drops-peers')) return dropPeers(run, reached);
+    const given = isWayBack ? 'the way back' : 'its replication peer, and undid what it had made';
+    requests.giveUp(failWith('disk.limit', `${reached}: the run gave up ${given}.`));
   });
+}
+
+/** The standby stays, and `resume` adds the peers again. If the removal fails, the disk guard does it ten minutes later. */
+async function dropPeers(run: Run, reached: string): Promise<void> {
+  try {
+    for (const kind of ['peer', 'wal-holder'] as const) {
+      const input = { run: run.ref, side: 'source', kind, outcome: 'undone' } as const;
+      await step('settleNotes', input, { summary: `remove each ${kind}, to free the disk` });
+    }
+  } catch (error) {
+    return run.tracker.notice(`${reached}, but the peers could not be removed: ${toCause(error).message}`);
+  }
+  for (const { id } of run.state.peers) {
+    const message = `${reached}, so the run has removed its peer ${id}.`;
+    applyWatchAnswer(run, { key: `peer-changed:${id}:removed`, kind: 'peer-changed', message });
+  }
 }
 
 function listOpenLike({ state }: Run, { kind, table }: SeenEvent): SeenEvent[] {
@@ -189,5 +210,6 @@ function showOpenProblems(run: Run, problem: SeenEvent): void {
   const names = open.flatMap((one) => toEventName(one, run.ref) ?? []);
   const name = GRAVEST.find((one) => names.includes(one)) ?? names.at(-1);
   const message = open.map((one) => one.message).join(' ');
-  run.tracker.block({ code: problem.kind, table: problem.table, message, fix: name && getAdvice(run, name) });
+  const fix = open.at(-1)?.fix ?? (name && getAdvice(run, name));
+  run.tracker.block({ code: problem.kind, table: problem.table, message, fix });
 }

@@ -60,7 +60,7 @@ export async function restartWatch(
 export async function forgetRemovedPeers(run: Run): Promise<void> {
   const { watched } = run.state;
   await run.background.stop('watch');
-  watched.seen = watched.seen.filter(({ kind }) => kind !== 'peer-changed');
+  watched.seen = watched.seen.filter(({ kind }) => kind !== 'peer-changed' && kind !== 'disk-limit');
   run.tracker.unblock('peer-changed');
   startWatch(run);
 }

@@ -108,12 +108,16 @@ export async function changePeers(run: Run): Promise<boolean> {
  * Removes the peers without tables, because HBase retains every WAL for a disabled peer (H13). Call this once the watch
  * no longer expects them.
  */
-export async function removeIdlePeers({ ref, state }: Run): Promise<void> {
-  for (const only of state.idlePeers) {
-    const input = { run: ref, side: 'source', kind: 'peer', outcome: 'undone', only } as const;
-    await step('settleNotes', input, { summary: `remove peer ${only}, which ships no table any more` });
-    state.idlePeers = state.idlePeers.filter((id) => id !== only);
+export async function removeIdlePeers(run: Run): Promise<void> {
+  const { state } = run;
+  for (const idle of state.idlePeers) {
+    await removePeer(run, idle, `remove peer ${idle}, which ships no table any more`);
+    state.idlePeers = state.idlePeers.filter((id) => id !== idle);
   }
+}
+
+export async function removePeer({ ref }: Run, only: PeerId, summary: string): Promise<void> {
+  await step('settleNotes', { run: ref, side: 'source', kind: 'peer', outcome: 'undone', only }, { summary });
 }
 
 /** Shows the blocker `lag` until the peers have caught up. */

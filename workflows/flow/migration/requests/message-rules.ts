@@ -18,7 +18,15 @@ import { toCopyId } from '../reset/forgotten-copies.ts';
 import { defineRule, type MessageRule, refuseAtEnd, refusePastMark, refuseStanding, who } from './define-rule.ts';
 import { RESUMABLE, type OperatorRequests } from './operator-requests.ts';
 import { readBody } from './message-bodies.ts';
-import { isFencing, isProven, listLeftOnSource, listNewTables, stuckTables, waveTables } from '../status/readiness.ts';
+import {
+  findStop,
+  isFencing,
+  isProven,
+  listLeftOnSource,
+  listNewTables,
+  stuckTables,
+  waveTables,
+} from '../status/readiness.ts';
 import { toShownStatus } from '../status/shown-status.ts';
 import { markPatch } from '../../retired-patches.ts';
 import { READERS } from '../../../contract/migration/moved-tables.ts';
@@ -251,9 +259,11 @@ function refuseRetry(requests: OperatorRequests, table: string): string | undefi
   if (isCopying && row?.phase !== 'quarantined') return `${table} can be tried again once the other tables are copied`;
   // A table that is not in the status may have been created since the plan. The retry checks that later.
   if (row === undefined) return undefined;
-  return stuckTables(requests.tracker.status).includes(table)
-    ? undefined
-    : `${table} is ${row.phase}: there is nothing to try again`;
+  if (stuckTables(requests.tracker.status).includes(table)) return undefined;
+  const stop = findStop(requests.tracker.status);
+  return stop === undefined
+    ? `${table} is ${row.phase}: there is nothing to try again`
+    : `a new copy of ${table} would not help. ${stop.message} What helps: ${stop.fix}`;
 }
 
 /** A repair only fixes differing rows. Writes on the target wait for `resume`, and any other problem needs a new copy. */

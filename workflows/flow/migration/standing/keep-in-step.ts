@@ -1,5 +1,6 @@
 import { CancellationScope, condition } from '@temporalio/workflow';
 import type { Peer } from '../../../contract/migration/run-state.ts';
+import { isPeerLost } from '../../../contract/migration/watched-events.ts';
 import type { PlannedStep } from '../../../contract/planned-step.ts';
 import { formatDuration } from '../../../contract/quantities.ts';
 import { toShellWord } from '../../../contract/shell-words.ts';
@@ -10,7 +11,7 @@ import { definePhase, type Phase } from '../define-phase.ts';
 import { explainLag } from '../monitor/lag-blocker.ts';
 import { isQuiet } from '../monitor/quiet-hours.ts';
 import { forgetRemovedPeers } from '../monitor/watch.ts';
-import { addPeer, enablePeer, waitForCatchUp } from '../peers/peers.ts';
+import { addPeer, enablePeer, removePeer, waitForCatchUp } from '../peers/peers.ts';
 import { doRequestedWork, hasRequestedWork, mayDoRequestedWork } from '../requests/requested-work.ts';
 import { BEFORE_MARK, retryOnResume, waitForResume } from '../retry-on-resume.ts';
 import type { Run } from '../run.ts';
@@ -53,27 +54,31 @@ function isMoveRequested({ tracker }: Run): boolean {
   return tracker.status.requested !== undefined;
 }
 
+/** The peers that were removed, or whose WALs were. */
 function listRemovedPeers({ state }: Run): Peer[] {
-  return state.peers.filter(({ id }) => state.watched.seen.some(({ key }) => key === `peer-changed:${id}:removed`));
+  const keys = state.watched.seen.map(({ key }) => key).filter(isPeerLost);
+  return state.peers.filter(({ id }) => keys.some((key) => key.startsWith(`peer-changed:${id}:`)));
 }
 
 /**
- * Adds the peers again that someone has removed. There may have been a reason, such as a full disk, so this first waits
- * until an operator sends `resume`.
+ * Adds such peers again. There may have been a reason, such as a full disk, so this first waits until an operator sends
+ * `resume`.
  */
 async function addRemovedPeers(run: Run): Promise<void> {
-  const { tracker, proofs, state } = run;
+  const { tracker, proofs, state, ref } = run;
   const peers = listRemovedPeers(run);
   if (peers.length === 0) return;
   const what = `add peer ${peers.map(({ id }) => id).join(', ')} again`;
   const message =
-    `${what}: peer.changed: Someone removed it, and the writes that it had not shipped are lost. ` +
+    `${what}: peer.changed: The writes that it had not shipped are not on ${ref.target}. ` +
     'When you send resume, it is added again, and its tables are compared whole.';
   await waitForResume(tracker, { message, fix: BEFORE_MARK.fix });
   await retryOnResume(tracker, { what }, async () => {
     for (const peer of peers) {
       peer.state = 'held';
       delete peer.bandwidthMb;
+      if (state.watched.seen.some(({ key }) => key === `peer-changed:${peer.id}:wals-lost`))
+        await removePeer(run, peer.id, `remove peer ${peer.id}, which waits for deleted WALs`);
       await addPeer(run, peer.id, `add peer ${peer.id} again, disabled`);
       await enablePeer(run, peer.id);
       proofs.outdate(peer.tables);
@@ -133,7 +138,7 @@ async function measureLag(run: Run, givesWay: () => boolean): Promise<void> {
     .finally(() => (hasEnded = true));
   const isOver = (): boolean => hasEnded || givesWay();
   if (!(await condition(isOver, LATE_MS, { summary: 'shows a target that is behind' }))) {
-    const fix = `find out what stops it: the logs of the region servers of ${ref.source} say what ${ref.target} refuses`;
+    const fix = 'wait; if replication stands still for two minutes, another blocker names the cause';
     tracker.block({ code: BEHIND, message: `${ref.target} is behind: what was written last has not arrived`, fix });
     explainLag(run);
     tracker.recordMilestone('wait');

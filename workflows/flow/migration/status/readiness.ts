@@ -13,6 +13,7 @@ const WATCH_BLOCKERS = [
   'no-twin',
   'plan-outdated',
   'hfile-refs',
+  'stalled',
   'target-writes',
   'watch',
   'watch-blind',
@@ -63,6 +64,11 @@ export function watchBlockers(status: MigrationStatus): string[] {
   return status.blockers
     .filter((blocker) => WATCH_BLOCKERS.includes(blocker.code) || isNewTable(blocker))
     .map(({ code, table, message }) => `${code}${table === undefined ? '' : ` of ${table}`}: ${message}`);
+}
+
+/** The blocker that says why no write reaches the target, for whichever table. */
+export function findStop({ blockers }: MigrationStatus): Blocker | undefined {
+  return blockers.find(({ code }) => code === 'stalled' || code === 'peer-changed');
 }
 
 /** Whether every table of the wave is proven equal, and nothing forbids the cutover (I3). */

@@ -2,8 +2,8 @@ import type { Blocker } from '../../../contract/findings.ts';
 import { CHANGING_CUTOVER } from '../../../contract/migration/cutover-change.ts';
 import type { Approval } from '../../../contract/migration/messages.ts';
 import { listRedirectBlockers } from '../../../contract/migration/redirect-troubles.ts';
-import type { MigrationStatus } from '../../../contract/migration/status.ts';
-import { waveTables } from './readiness.ts';
+import type { MigrationStatus, TableStatus } from '../../../contract/migration/status.ts';
+import { findStop, waveTables } from './readiness.ts';
 
 /** While one of these blockers exists, an approval is refused although the gate is open. */
 const HOLDS_APPROVALS: ReadonlySet<string> = new Set(['rejected', 'paused', 'quiet-hours', CHANGING_CUTOVER]);
@@ -24,12 +24,17 @@ export function toShownStatus(status: MigrationStatus, approval?: Approval): Mig
   const context = { shown, approval, isLastTable: waveTables(status).length === 1 };
   return {
     ...shown,
+    ...(findStop(status) && { tables: status.tables.map(toStalled) }),
     ...(approval !== undefined && isCutoverAhead(status) && { approvedBy: approval.by }),
     blockers: [
       ...listRedirectBlockers(status),
       ...status.blockers.map((blocker) => toShownBlocker(withWayBackFix(blocker, status), context)),
     ],
   };
+}
+
+function toStalled(row: TableStatus): TableStatus {
+  return row.phase === 'verified' ? { ...row, phase: 'stalled' } : row;
 }
 
 /** A failover abandons the cutover without clearing its approval, so this also checks for a failover. */

@@ -14,10 +14,10 @@ test('if the target refuses a cell, the WAL at which replication is stuck is rep
   fixture.write('01', 'ab'.repeat(1_001));
   await fixture.settle(fixture.old.cluster.rollWals());
   const event = await fixture.settle(watching);
-  expect(event).toMatchObject({ kind: 'peer-lags', key: `peer-lags:${PEER_ID}` });
-  expect(event.message).toContain(`has not gone on since ${new Date(sinceMs + 20_000).toISOString().slice(0, 15)}`);
-  expect(event.message).toMatch(/is at the WAL \S+ of \S+, with 1 behind it/);
-  expect(clock.nowMs() - sinceMs).toBeGreaterThan(600_000);
+  expect(event).toMatchObject({ kind: 'stalled' });
+  expect(event.message).toContain(`has stood still since ${new Date(sinceMs + 30_000).toISOString().slice(0, 15)}`);
+  expect(event.message).toContain(`Peer ${PEER_ID} is at the WAL`);
+  expect(clock.nowMs() - sinceMs).toSatisfy((ms) => ms > 140_000 && ms < 180_000);
 
   const healsAtMs = clock.nowMs() + 120_000;
   clock.after(120_000, () => void (fixture.new.state.traits.largestCellBytes = Infinity));
