@@ -78,7 +78,16 @@ export function toLastingFolder(
   kind: (typeof LASTING_FOLDERS)[number],
   runId: RunId,
 ): string {
-  return `${record.folder.replace(/\/runs\/[^/]+$/, '')}/${kind}/${runId}`;
+  return `${toLastingParent(record, kind)}/${runId}`;
+}
+
+/** The folders that have the lasting folders of all runs. Any record of the cluster shows where they are. */
+export function listLastingParents(record: { folder: string }): string[] {
+  return LASTING_FOLDERS.map((kind) => toLastingParent(record, kind));
+}
+
+function toLastingParent({ folder }: { folder: string }, kind: string): string {
+  return `${folder.replace(/\/runs\/[^/]+$/, '')}/${kind}`;
 }
 
 export function listLastingFolders(record: { folder: string }, runId: RunId): string[] {

@@ -1,21 +1,27 @@
 import { STAYS_DISABLED } from '../../workflows/contract/migration/moved-tables.ts';
+import type { SettledNotes } from '../../workflows/contract/notes.ts';
 import { toShellWord } from '../../workflows/contract/shell-words.ts';
 import { dependsOnMark, type HeldAttempt, releaseWrites, sealMoved } from '../migration/hold/hold-writes.ts';
 import type { FenceNote, GuardNote } from '../run-record/note-values.ts';
 import { callFenceCommand } from '../migration/fencing/fence-application.ts';
 import { giveBack, type TableFence } from '../fences/fence-one-table.ts';
 import { requireUnfenceMark } from '../migration/fencing/marks.ts';
-import { findMovedLabel } from './label-moved.ts';
-import { alterAsOwn, type Leftover, type NoteCheck, type Settling } from './settling.ts';
+import { findMovedLabel, labelDisabledTables } from './label-moved.ts';
+import { alterAsOwn, type Leftover, type NoteCheck, settleEach, type Settling } from './settling.ts';
 import { readEndMs } from '../migration/fencing/guard-jobs.ts';
 import { readResult, stopGuard } from '../migration/fencing/stop-guard.ts';
+
+export async function settleFences(settling: Settling): Promise<SettledNotes> {
+  await labelDisabledTables(settling);
+  return settleEach<'fence'>(settling, checkFence);
+}
 
 /**
  * If the run is undone, the source accepts writes again, unless the mark (the file that decides the cutover attempt)
  * says `cut-over`. If the run has completed, the source stays fenced, so that a forgotten writer gets no
  * acknowledgement (H9).
  */
-export const checkFence: NoteCheck<FenceNote> = async ({ value }, settling) => {
+const checkFence: NoteCheck<FenceNote> = async ({ value }, settling) => {
   if (settling.outcome === 'completed') return checkLastingFence(value, settling);
   // Set the mark of the cutover attempt to `unfence`, unless the attempt already has a mark. A fence request that is
   // still in flight then has no effect.

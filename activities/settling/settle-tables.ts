@@ -147,7 +147,8 @@ async function keepStale({ table, before }: NoteValues['target-table'], settling
 }
 
 /** Describes the copy of a standing replication. After a failover, it is the table that clients use. */
-const KEPT_UP_TO_DATE = 'the copy, as of the end of the replication; clients may use it by now';
+const KEPT_UP_TO_DATE =
+  'the copy, with the writes that had arrived when the replication ended; clients may use it by now';
 
 /**
  * Whether the run is a standing replication, whose copy clients may use after a failover. If the plan is unreadable,

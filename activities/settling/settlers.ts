@@ -2,7 +2,7 @@ import type { NoteKind, SettledNotes } from '../../workflows/contract/notes.ts';
 import { ownName } from '../names/own-names.ts';
 import { describeLeft, removePeer } from '../replication/remove-peer.ts';
 import type { NoteValues } from '../run-record/note-values.ts';
-import { checkFence, checkGuard } from './settle-fence.ts';
+import { checkGuard, settleFences } from './settle-fence.ts';
 import { checkHold } from './settle-hold.ts';
 import { settlePurgeHolds } from './settle-purge-hold.ts';
 import { settleRestoredTables } from './settle-restored-table.ts';
@@ -47,7 +47,7 @@ export const SETTLERS: Record<NoteKind, (settling: Settling) => Promise<SettledN
   'imported-snapshot': (settling) => settleEach<'imported-snapshot'>(settling, checkImportedSnapshot),
   'target-table': settleTargetTables,
   'purge-hold': settlePurgeHolds,
-  fence: (settling) => settleEach<'fence'>(settling, checkFence),
+  fence: settleFences,
   guard: (settling) => settleEach<'guard'>(settling, checkGuard),
   job: settleJobs,
   'root-export': (settling) => settleEach<'root-export'>(settling, checkRootExport),

@@ -6,6 +6,8 @@ export interface StepContext {
   readonly signal: AbortSignal;
   /** Counted from 1. */
   readonly attempt: number;
+  /** Temporal's namespace. Absent outside of a worker. */
+  readonly namespace?: string;
   /** `<workflow>/<run>/<activity>/<attempt>`: identifies this attempt in every request that it sends. */
   readonly operation: string;
   /** The step came from the urgent task queue, because clients' writes are waiting for it. */

@@ -18,6 +18,7 @@ function createTemporalContext(): StepContext {
   return {
     signal: context.cancellationSignal,
     attempt: context.info.attempt,
+    namespace: context.info.namespace,
     operation: toOperation(context.info),
     isUrgent: context.info.taskQueue.endsWith(URGENT_SUFFIX),
     cancelCause: () => toCancelCause(context),

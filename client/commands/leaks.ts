@@ -2,6 +2,7 @@ import { formatKeptReport, formatResidue } from '../render/kept.ts';
 import { commandForLiving } from '../../workflows/contract/both/living-run.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { FAILURES } from '../../workflows/contract/failures.ts';
+import { ALL_KEPT, type KeptThing } from '../../workflows/contract/kept.ts';
 import type { CleanReport } from '../../workflows/contract/notes.ts';
 import type { RunOverview } from '../../workflows/contract/both/run-overview.ts';
 import type { Side } from '../../workflows/contract/run.ts';
@@ -28,10 +29,13 @@ export const leaksCommand = defineCommand<object>({
     await requireWorker(connected);
     const client = new ClusterClient(toClientOptions(connected, output));
     const { withArchiveUse } = await import('../backup/read-archive-use.ts');
-    const found = await withArchiveUse(connected.client, await client.findLeaks(runId), context.nowMs());
+    // A script takes an empty list for the absence of leaks, so JSON leaves out what is kept on purpose.
+    const listed = await client.findLeaks(runId, { kept: !output.isJson });
+    const found = await withArchiveUse(connected.client, listed, context.nowMs());
     const runs = await markStuck(connected, found);
     output.document(runs);
-    if (runs.length === 0) output.line('no run has left anything on the clusters');
+    if (runs.every(({ kept }) => kept !== undefined))
+      output.line(`no run has left anything on the clusters${runs.length === 0 ? '' : ', except on purpose:'}`);
     for (const line of runs.flatMap((run) => formatRun(run, context.nowMs()))) output.line(line);
     return runs.some(({ unreadable }) => unreadable !== undefined) ? FAILURES['ssh.unreachable'].exit : 0;
   },
@@ -52,6 +56,7 @@ async function markStuck({ client }: ConnectedClient, runs: RunOverview[]): Prom
 function formatRun(overview: MarkedRun, nowMs: number): string[] {
   const { run, workflow, notes, claims, marks, unreadable, archive } = overview;
   if (unreadable !== undefined) return [`cannot read cluster ${run.source}: ${unreadable}`];
+  if (overview.kept !== undefined) return formatKeeper(run.runId, overview.kept);
   const where = run.source === run.target ? run.source : `${run.source} → ${run.target}`;
   const toPlace = (side: Side): string => `  ${run.source === run.target ? run.source : side}`;
   const rows = [
@@ -66,6 +71,14 @@ function formatRun(overview: MarkedRun, nowMs: number): string[] {
     `run ${run.runId} (${name}), ${where}, ${state}`,
     ...formatColumns(rows),
     ...advice.map((line) => `  ${line}`),
+  ];
+}
+
+function formatKeeper(runId: string, kept: readonly KeptThing[]): string[] {
+  return [
+    `run ${runId} has ended, and keeps`,
+    ...formatColumns(kept.map(({ cluster, kind, name }) => [`  ${cluster}`, kind, name])),
+    `  to check and delete that: temporal-hbase clean ${toShellWord(runId)} --kept ${ALL_KEPT}`,
   ];
 }
 

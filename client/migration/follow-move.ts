@@ -1,7 +1,7 @@
 import { Failure } from '../../workflows/contract/failure.ts';
 import type { MigrationStatus } from '../../workflows/contract/migration/status.ts';
 import type { Notice } from '../../workflows/contract/notice.ts';
-import { toCommands } from '../render/migration/to-commands.ts';
+import { toCommands } from '../../workflows/contract/migration/to-commands.ts';
 import type { WatchedRun } from '../runs/follow-run.ts';
 import { followMigration, isAttended, readAnyView } from './watch-migration.ts';
 

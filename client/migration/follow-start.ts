@@ -1,6 +1,7 @@
 import type { MigrationStatus } from '../../workflows/contract/migration/status.ts';
 import type { CommandCall } from '../terminal/define-command.ts';
-import { type ConnectedClient, toDetailsLink, toUiLink } from '../temporal/connect.ts';
+import { type ConnectedClient, toDetailsLink } from '../temporal/connect.ts';
+import { toUiLink } from '../../workflows/contract/alerts.ts';
 import type { StartedMigration } from './migration-client.ts';
 import { toShellWord } from '../../workflows/contract/shell-words.ts';
 

@@ -1,7 +1,7 @@
 import { Failure } from '../../workflows/contract/failure.ts';
 import { isSwitchedByPerson } from '../../workflows/contract/migration/describe-switch.ts';
 import type { CutoverAttempt, MigrationPhase, MigrationStatus } from '../../workflows/contract/migration/status.ts';
-import { toCommands } from '../render/migration/to-commands.ts';
+import { toCommands } from '../../workflows/contract/migration/to-commands.ts';
 
 const PAST_SWITCH: ReadonlySet<MigrationPhase> = new Set(['completing', 'redirecting', 'failed-over', 'done']);
 /** In these phases the run is ending, and reports its own failure. */

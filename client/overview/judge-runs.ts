@@ -7,7 +7,7 @@ import { describeSwitch } from '../../workflows/contract/migration/describe-swit
 import type { MigrationStatus } from '../../workflows/contract/migration/status.ts';
 import { toShellWord } from '../../workflows/contract/shell-words.ts';
 import { formatPause } from '../render/migration/pause-forecast.ts';
-import { toCommands } from '../render/migration/to-commands.ts';
+import { toCommands } from '../../workflows/contract/migration/to-commands.ts';
 import { formatTrying, isTryingAgain } from '../render/pending.ts';
 import { describeSilentServers } from '../../workflows/contract/progress.ts';
 import { isMove, type OpenRun } from './overview.ts';

@@ -64,9 +64,10 @@ export class ClusterClient {
    * Lists what runs have created on the clusters, and whether each run is still running.
    *
    * @param runId restricts the list to this run.
+   * @param kept also lists what runs that have ended keep on purpose.
    */
-  findLeaks(runId?: string): Promise<RunOverview[]> {
-    return this.execute('findLeaks', 'leaks', { runId });
+  findLeaks(runId?: string, { kept }: { kept?: boolean } = {}): Promise<RunOverview[]> {
+    return this.execute('findLeaks', 'leaks', { runId, ...(kept && { kept }) });
   }
 
   /**

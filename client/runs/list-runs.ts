@@ -12,7 +12,8 @@ import {
   type StartedType,
 } from '../../workflows/contract/run-labels.ts';
 import { STATUS_QUERY, WORKFLOW_TYPES } from '../../workflows/contract/workflow-types.ts';
-import { type ConnectedClient, toDetailsLink, toUiLink } from '../temporal/connect.ts';
+import { type ConnectedClient, toDetailsLink } from '../temporal/connect.ts';
+import { toUiLink } from '../../workflows/contract/alerts.ts';
 import { retryRead } from '../temporal/retry-read.ts';
 import { findSilentQueues } from '../temporal/read-last-poll.ts';
 import { askBriefly, describeIfOpen, queryWorkflow } from '../temporal/read-workflow.ts';

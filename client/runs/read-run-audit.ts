@@ -4,6 +4,7 @@ import { inParallel } from '../../activities/in-parallel.ts';
 import { CHILD_MESSAGES } from '../../workflows/contract/children.ts';
 import { CHILD_TYPES, WORKFLOW_TYPES } from '../../workflows/contract/workflow-types.ts';
 import { toStatus } from '../temporal/grpc-status.ts';
+import { parseUser } from '../temporal/identity.ts';
 import { retryRead } from '../temporal/retry-read.ts';
 import { readFirst, toIsoTime } from '../temporal/raw-values.ts';
 
@@ -26,7 +27,7 @@ type AuditedRequest = Pick<RunAuditEntry, 'action' | 'via'> & {
   input?: temporal.api.common.v1.IPayloads | null | undefined;
 };
 
-const ONLY_READS = /^(?:list|plan|find|check|show|audit|watch)/;
+const ONLY_READS = /^(?:list|plan|find|check|show|audit|watch|survey|count)/;
 /**
  * These types are not audited, because they are children of another run or run on schedules. Every other type that
  * writes is audited, including new ones.
@@ -81,7 +82,7 @@ async function readEntries(client: Client, { runId, ...run }: ListedRun): Promis
     if (asked === undefined) continue;
     const { action, via, identity, input } = asked;
     const { body, unread } = await readBody(client, input);
-    const by = typeof body?.by === 'string' ? body.by : undefined;
+    const by = typeof body?.by === 'string' ? body.by : parseUser(identity ?? '');
     const entry = { at: toIsoTime(event.eventTime) ?? '', action, ...run, by, identity: identity || undefined, via };
     entries.push({ ...entry, body, unread });
     if (action === 'start' && (body?.showKeys ?? body?.verify?.showKeys) === true)

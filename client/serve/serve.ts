@@ -56,6 +56,8 @@ export async function serve(call: ServeCall): Promise<void> {
     port: pagePort,
     toTyped: output.toTyped,
   });
+  // The worker puts links into its alerts.
+  context.env['TEMPORAL_UI_URL'] = target.uiUrl;
   const worker = await startWorker({
     clusters,
     connection: target.connectionOptions,

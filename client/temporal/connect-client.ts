@@ -1,6 +1,7 @@
 import { Client, Connection } from '@temporalio/client';
 import { loadClientConnectConfig } from '@temporalio/envconfig';
 import { findProxy } from '../../worker/find-proxy.ts';
+import { toIdentity } from './identity.ts';
 import { Failure } from '../../workflows/contract/failure.ts';
 import { DEFAULT_TASK_QUEUE } from '../../workflows/contract/workflow-types.ts';
 import { isCloud } from './cloud.ts';
@@ -65,7 +66,12 @@ export async function connectClient(target: TemporalTarget): Promise<ConnectedCl
     const message = `no Temporal server answers at ${target.address}${route}: ${why}`;
     throw new Failure('temporal.unreachable', message, {}, { cause });
   });
-  const client = new Client({ connection, namespace: target.namespace, dataConverter: toDataConverter(target) });
+  const client = new Client({
+    connection,
+    namespace: target.namespace,
+    dataConverter: toDataConverter(target),
+    identity: toIdentity(process.env),
+  });
   return { client, target, [Symbol.asyncDispose]: () => connection.close() };
 }
 

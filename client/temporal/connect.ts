@@ -1,3 +1,4 @@
+import { toUiLink } from '../../workflows/contract/alerts.ts';
 import type { Client } from '@temporalio/client';
 import type { loadClientConnectConfig } from '@temporalio/envconfig';
 
@@ -34,10 +35,6 @@ export interface ConnectedClient extends AsyncDisposable {
 
 export function toScheduleLink({ uiUrl, namespace }: TemporalTarget, scheduleId: string): string {
   return `${uiUrl}/namespaces/${encodeURIComponent(namespace)}/schedules/${encodeURIComponent(scheduleId)}`;
-}
-
-export function toUiLink({ uiUrl, namespace }: TemporalTarget, workflowId: string): string {
-  return `${uiUrl}/namespaces/${encodeURIComponent(namespace)}/workflows/${encodeURIComponent(workflowId)}`;
 }
 
 /**

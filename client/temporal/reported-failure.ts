@@ -37,12 +37,6 @@ export interface ReportedFailure extends FailureDetails {
   exitCode: number;
 }
 
-/**
- * Matches text that looks like a complete workflow ID: that of a migration or a schedule's run, or one that ends in
- * random digits. Other text may be a migration's name without its prefix `migrate-`.
- */
-const IS_WHOLE_ID = /^migrate-|\/|-[0-9a-f]{8}$/;
-
 /** The hint for a timeout. It does not question the address, since the command has already connected. */
 const SLOW_HINT = 'The worker or Temporal is slow, or the worker has just ended. Check that it runs, and try again.';
 
@@ -53,8 +47,7 @@ export function toReportedFailure(error: unknown): ReportedFailure {
   if (error instanceof Failure) return toReport(error);
   if (error instanceof WorkflowNotFoundError) {
     const { workflowId, message } = error;
-    const guess = IS_WHOLE_ID.test(workflowId) ? '' : `; did you mean migrate-${workflowId}?`;
-    return report('workflow.not-found', `no running workflow with the id "${workflowId}": ${message}${guess}`);
+    return report('workflow.not-found', `no running workflow with the id "${workflowId}": ${message}`);
   }
   if (error instanceof WorkflowUpdateRPCTimeoutOrCancelledError) {
     const message = 'the worker did not answer in time; it may still have received the message';

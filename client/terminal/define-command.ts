@@ -5,6 +5,7 @@ import { createOutput, type Output } from './output.ts';
 import { type HelpSections, withHelpSections } from './help-sections.ts';
 import { formatFailure } from './format-failure.ts';
 import { flag, text } from './flags.ts';
+import { proposeNames } from './propose-names.ts';
 
 export interface CommonFlags extends ConnectionFlags {
   json?: boolean;
@@ -71,7 +72,7 @@ export function defineCommand<Flags extends object>(definition: CommandDefinitio
       const flags = parsed as Flags & CommonFlags;
       const output = createOutput(this, flags);
       try {
-        const exitCode = await definition.run({ flags, arguments: args, context: this, output });
+        const exitCode = await runByName(definition, { flags, arguments: args, context: this, output });
         this.process.exitCode = exitCode ?? 0;
       } catch (error) {
         if (error instanceof Interruption) {
@@ -88,6 +89,30 @@ export function defineCommand<Flags extends object>(definition: CommandDefinitio
   return withHelpSections(command, definition);
 }
 
+/** If no workflow has the given ID, the command runs for the one that has it as its name. */
+async function runByName<Flags>(
+  definition: CommandDefinition<Flags>,
+  call: CommandCall<Flags>,
+): Promise<number | void> {
+  try {
+    return await definition.run(call);
+  } catch (error) {
+    const [given = '', ...rest] = call.arguments;
+    if (definition.arguments?.[0]?.placeholder !== 'workflow-id') throw error;
+    const { WorkflowNotFoundError } = await import('@temporalio/client');
+    if (!(error instanceof WorkflowNotFoundError) || error.workflowId !== given) throw error;
+    const workflowId = await findNamed(given, call);
+    if (workflowId === undefined) throw error;
+    return await definition.run({ ...call, arguments: [workflowId, ...rest] });
+  }
+}
+
+async function findNamed(name: string, { context, flags }: CommandCall<unknown>): Promise<string | undefined> {
+  const { resolveRun } = await import('../runs/resolve-run.ts');
+  await using connected = await context.connect(flags);
+  return await resolveRun(connected.client, name);
+}
+
 /** Omits the options, which have their own section and would bury the arguments in the usage line. */
 function toUsage(positional: PositionalArgument[]): string {
   return [
@@ -97,5 +122,5 @@ function toUsage(positional: PositionalArgument[]): string {
 }
 
 function toPositional({ placeholder, brief, optional }: PositionalArgument) {
-  return { parse: String, brief, placeholder, optional: optional === true };
+  return { parse: String, brief, placeholder, optional: optional === true, ...proposeNames(placeholder) };
 }

@@ -1,10 +1,12 @@
+import { proposeNames } from './propose-names.ts';
+
 /** An option with a value, which may be omitted. */
 export const text = (brief: string, placeholder: string) =>
-  ({ kind: 'parsed', parse: String, brief, placeholder, optional: true }) as const;
+  ({ ...neededText(brief, placeholder), optional: true }) as const;
 
 /** An option with a value that must be given. */
 export const neededText = (brief: string, placeholder: string) =>
-  ({ kind: 'parsed', parse: String, brief, placeholder }) as const;
+  ({ kind: 'parsed', parse: String, brief, placeholder, ...proposeNames(placeholder) }) as const;
 
 export const flag = (brief: string) => ({ kind: 'boolean', brief, optional: true, withNegated: false }) as const;
 

@@ -1,5 +1,5 @@
 /** The table of docs/watch.md. */
-import { toCommands } from '../../client/render/migration/to-commands.ts';
+import { toCommands } from '../../workflows/contract/migration/to-commands.ts';
 import { type FailoverEffect, WATCHED_EVENTS } from '../../workflows/contract/migration/watched-events.ts';
 
 const TIMES: Record<FailoverEffect, string> = {

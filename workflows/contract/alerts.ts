@@ -23,6 +23,8 @@ export interface Alarm {
   level: Health;
   since: string;
   message: string;
+  /** The message without its advice. */
+  problem?: string;
 }
 
 /** What happened to a problem. WARNING: programs read these values; never rename one. */
@@ -64,6 +66,8 @@ export interface AlertMessage {
   code: TroubleCode | AlarmCode | 'test';
   /** Set only in an alert about a migration. `set` and `root` are then empty, and `cluster` is the source. */
   migration?: { workflowId: string; target: ClusterName };
+  /** The migration's page in Temporal's Web UI, if the worker has `TEMPORAL_UI_URL`. */
+  link?: string;
   /** What the problem is about, such as a file, a table or a part of the schedule. */
   subject?: string;
   message: string;
@@ -91,6 +95,11 @@ export function toAlertText({ event, level, since, message, place }: TextParts):
     test: message,
   };
   return toChatText(`[${HEALTH_WORDS[level]}] ${place}: ${what[event]}`);
+}
+
+/** @param uiUrl has no trailing slash. */
+export function toUiLink({ uiUrl, namespace }: { uiUrl: string; namespace: string }, workflowId: string): string {
+  return `${uiUrl}/namespaces/${encodeURIComponent(namespace)}/workflows/${encodeURIComponent(workflowId)}`;
 }
 
 /** The message of `backup alert test`. */

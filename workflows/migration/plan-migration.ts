@@ -38,7 +38,7 @@ async function previewRun(
     });
     const steps = await describeRecipe(async (fail) => {
       const run = createDryRun(plan, fail);
-      const alerts = new Alerts(run.tracker);
+      const alerts = new Alerts(run.requests);
       alerts.addTargets(plan.request.alerts);
       try {
         await recipe(run);

@@ -1,3 +1,4 @@
+import { type AlertMessage, toUiLink } from '../../../workflows/contract/alerts.ts';
 import { METRICS } from '../../../workflows/contract/metrics.ts';
 import { defineActivity } from '../../step/define-step.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
@@ -15,7 +16,8 @@ export const sendAlert = defineActivity({
     undo: 'none: it was sent',
     doneWhen: 'the webhook has answered with 2xx, and the command with 0',
   }),
-  run: async ({ target: name, message }, { deps, ctx }) => {
+  run: async ({ target: name, message: given }, { deps, ctx }) => {
+    const message = withLink(given, { uiUrl: process.env['TEMPORAL_UI_URL'], namespace: ctx.namespace });
     const { alerts, file } = deps.inventory;
     const target = alerts.get(name);
     if (target === undefined) {
@@ -31,3 +33,12 @@ export const sendAlert = defineActivity({
     return { changed: true };
   },
 });
+
+function withLink(
+  message: AlertMessage,
+  { uiUrl, namespace }: Record<'uiUrl' | 'namespace', string | undefined>,
+): AlertMessage {
+  if (message.migration === undefined || !uiUrl || namespace === undefined) return message;
+  const link = toUiLink({ uiUrl: uiUrl.replace(/\/$/, ''), namespace }, message.migration.workflowId);
+  return { ...message, link, text: `${message.text} ${link}` };
+}

@@ -7,6 +7,7 @@ import type { RunOverview, WorkflowState } from '../../../workflows/contract/bot
 import type { RunRef, Side } from '../../../workflows/contract/run.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { toShellWord } from '../../../workflows/contract/shell-words.ts';
+import { listKept } from '../../kept/find-kept.ts';
 import { readOrder, toHold } from '../../migration/hold/orders.ts';
 import { defineActivity, openSide, type StepInput, type StepWorld } from '../../step/define-step.ts';
 import { digestUse } from '../../inventory/digest.ts';
@@ -38,7 +39,10 @@ interface ClusterRuns {
 /** Reads the run records of every cluster, groups them by run, and adds whether each workflow is still running. */
 export const listRuns = defineActivity({
   name: 'listRuns',
-  run: list,
+  run: async (input, world) => {
+    const runs = await list(input, world);
+    return input.kept ? [...runs, ...(await listKeepers(runs, { runId: input.runId, world }))] : runs;
+  },
 });
 
 async function list({ runId, lost }: StepInput<'listRuns'>, world: StepWorld): Promise<RunOverview[]> {
@@ -73,6 +77,28 @@ async function list({ runId, lost }: StepInput<'listRuns'>, world: StepWorld): P
   return runs.map((one) => {
     const away = unread.find(({ cluster }) => cluster === one.run.target)?.failure;
     return away === undefined ? one : { ...one, targetAway: away.message };
+  });
+}
+
+/** @param listed the runs that have a record or a leak, and the clusters that could not be read. */
+async function listKeepers(
+  listed: readonly RunOverview[],
+  { runId: only, world: { deps } }: { runId: RunId | undefined; world: StepWorld },
+): Promise<RunOverview[]> {
+  if (only !== undefined && listed.length > 0) return [];
+  const unread = new Set(listed.flatMap(({ run, unreadable }) => (unreadable === undefined ? [] : run.source)));
+  const names = [...deps.inventory.clusters.keys()].filter((name) => !unread.has(name));
+  const found = await Promise.all(
+    names.map(async (name) => listKept({ cluster: await deps.cluster(name), records: await deps.runs(name) })),
+  );
+  const ended = found
+    .flat()
+    .filter(({ runId }) => runId === (only ?? runId) && !listed.some(({ run }) => run.runId === runId));
+  return [...Map.groupBy(ended, ({ runId }) => runId)].map(([runId, things]) => {
+    const source = things[0]?.cluster ?? '';
+    const run = { runId, workflowId: '', source, target: source, inventoryDigest: '' };
+    const kept = things.map(({ cluster, kind, name }) => ({ cluster, kind, name }));
+    return { run, workflow: 'ended', notes: [], claims: [], marks: [], kept };
   });
 }
 

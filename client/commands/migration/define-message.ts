@@ -6,7 +6,7 @@ import type { ConnectedClient } from '../../temporal/connect.ts';
 import { defineCommand, type CommandCall, type CommandDefinition } from '../../terminal/define-command.ts';
 import type { MigrationClient } from '../../migration/migration-client.ts';
 import { openMigrations } from '../../migration/open-migrations.ts';
-import { toCommands } from '../../render/migration/to-commands.ts';
+import { toCommands } from '../../../workflows/contract/migration/to-commands.ts';
 import { requireFamily, STEERED } from '../../runs/run-family.ts';
 import { text } from '../../terminal/flags.ts';
 
@@ -15,7 +15,7 @@ interface MessageFlags {
 }
 
 const BY = text('Your name, for status and report (default: the user of this shell)', 'name');
-const WORKFLOW_ID = { placeholder: 'workflow-id', brief: 'As `migrate` printed it' };
+const WORKFLOW_ID = { placeholder: 'workflow-id', brief: 'As `migrate` printed it, or the name of the request' };
 
 interface Message<Flags> extends Pick<
   CommandDefinition<Flags>,

@@ -19,7 +19,7 @@ export const statusCommand = defineCommand<{ watch?: boolean }>({
   flags: {
     watch: flag('Follow it until it ends, and exit with the code of its failure if it fails'),
   },
-  arguments: [{ placeholder: 'workflow-id', brief: 'As it was printed at the start' }],
+  arguments: [{ placeholder: 'workflow-id', brief: 'As it was printed at the start, or the name of the request' }],
   exits: {
     [DIFFERENT]: 'with --watch: a compare has found a table that differs, or could not compare one',
     [FAILURES['cutover.late-writes'].exit]:

@@ -16,7 +16,7 @@ import type { DrillReport } from '../../../workflows/contract/backup/drill.ts';
 import type { RestoreReport } from '../../../workflows/contract/backup/restore.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { confirm } from '../../terminal/confirm.ts';
-import { toUiLink } from '../../temporal/connect.ts';
+import { toUiLink } from '../../../workflows/contract/alerts.ts';
 import { connectClient, resolveTarget } from '../../temporal/connect-client.ts';
 import { ClusterClient } from '../../runs/cluster-client.ts';
 import { followStatus } from '../../runs/follow-status.ts';

@@ -3,7 +3,8 @@ import type { RequestCurve } from '../../../workflows/contract/migration/request
 import type { MigrateTablesInput } from '../../../workflows/contract/migration/requests/migrate-tables.ts';
 import { Failure } from '../../../workflows/contract/failure.ts';
 import { confirm } from '../../terminal/confirm.ts';
-import { toUiLink, type ConnectedClient } from '../../temporal/connect.ts';
+import type { ConnectedClient } from '../../temporal/connect.ts';
+import { toUiLink } from '../../../workflows/contract/alerts.ts';
 import type { AppContext } from '../../terminal/context.ts';
 import { MigrationClient } from '../../migration/migration-client.ts';
 import type { Output } from '../../terminal/output.ts';

@@ -18,7 +18,7 @@ import { forecastCopy, sumBytes } from '../../render/migration/forecast-copy.ts'
 import { formatTableNames, MAX_LISTED_TABLES } from '../../render/many-tables.ts';
 import { formatStatus, type StatusView } from '../../render/migration/migration-status.ts';
 import { formatPause } from '../../render/migration/pause-forecast.ts';
-import { toCommands } from '../../render/migration/to-commands.ts';
+import { toCommands } from '../../../workflows/contract/migration/to-commands.ts';
 import { describePhase, describeWork } from '../../render/progress.ts';
 import type { JudgedRun } from '../judge-runs.ts';
 import { renderLagCurve } from './lag-curve.ts';

@@ -12,7 +12,7 @@ import { listFacts } from '../../render/backup/backup-status.ts';
 import { renderRestorableBar } from '../../render/backup/restorable-bar.ts';
 import { escapeHtml, renderTable } from '../../render/html.ts';
 import { toScheduleLink } from '../../temporal/connect.ts';
-import { byState, type State, worstState } from '../judge-runs.ts';
+import { byState, type State } from '../judge-runs.ts';
 import type { Overview } from '../overview.ts';
 import { renderBadge, renderFacts, renderLink, renderSection, renderTrouble, toId, type ToTyped } from './parts.ts';
 
@@ -25,12 +25,12 @@ interface JudgedSet {
   found?: FoundSet;
 }
 
-/** The backups are read every five minutes, so a reading older than this is stale. */
-const READING_LASTS_MS = 900_000;
+/** The backups are read every five minutes, so a reading older than this is stale, and decides nothing. */
+const READING_LASTS_MS = 420_000;
 
 export function judgeSets({ backups, nowMs }: Overview): JudgedSet[] {
   if (backups === undefined) return [{ name: 'backups', anchor: 'sets', state: 'unknown', why: '' }];
-  const ofAge: State = nowMs - backups.readAtMs > READING_LASTS_MS ? 'unknown' : 'ok';
+  const toState = (state: State): State => (nowMs - backups.readAtMs > READING_LASTS_MS ? 'unknown' : state);
   const read = backups.sets.map((found): JudgedSet => {
     const {
       set,
@@ -42,7 +42,7 @@ export function judgeSets({ backups, nowMs }: Overview): JudgedSet[] {
     return {
       name: `set ${set}`,
       anchor: toId('set', `${set} ${cluster} ${found.place.root}`),
-      state: worstState([level === 'info' ? 'ok' : level, ofAge]),
+      state: toState(level === 'info' ? 'ok' : level),
       why,
       found,
     };
@@ -50,7 +50,7 @@ export function judgeSets({ backups, nowMs }: Overview): JudgedSet[] {
   const unread = backups.unread.map(({ set, why }): JudgedSet => ({
     name: `set ${set}`,
     anchor: toId('set', set),
-    state: 'error',
+    state: toState('error'),
     why: `It cannot be read: ${why}`,
   }));
   return [...unread, ...read].toSorted((a, b) => byState(a, b) || a.name.localeCompare(b.name));

@@ -8,17 +8,18 @@ import { describeWayBack, describeWayBackAhead } from '../../../workflows/contra
 import { describeRedirect } from '../../../workflows/contract/migration/hold.ts';
 import { formatFailed } from '../failed.ts';
 import { describeFigures, type HeldWals, type StepProgress } from '../../../workflows/contract/progress.ts';
-import type {
-  MigrationStatus,
-  TablePhase,
-  TableStatus,
-  VerificationVerdict,
+import {
+  listAcceptedWarnings,
+  type MigrationStatus,
+  type TablePhase,
+  type TableStatus,
+  type VerificationVerdict,
 } from '../../../workflows/contract/migration/status.ts';
 import type { PendingStep } from '../../temporal/read-pending.ts';
 import { forecastCopy, sumBytes } from './forecast-copy.ts';
 import { countTables, foldAlike, MAX_LISTED_TABLES, summarizeTables } from '../many-tables.ts';
 import { formatPause } from './pause-forecast.ts';
-import { toCommands } from './to-commands.ts';
+import { toCommands } from '../../../workflows/contract/migration/to-commands.ts';
 import { formatColumns } from '../columns.ts';
 import { formatTrying, isTryingAgain } from '../pending.ts';
 import { formatNotice, type Picture, toState } from '../picture.ts';
@@ -69,6 +70,7 @@ export function formatStatus(
     ...(status.canCutOver ? formatWayBackAhead(status) : []).map((line) => `  ${line}`),
     ...formatApproval(status),
     ...formatResidues(status, () => 'left on purpose').map((line) => `  ${line}`),
+    ...formatDuties(status),
     ...(status.lateWrites ?? []).map((late) => `  LATE WRITES: ${formatLateWrites(late)}`),
     ...(status.leaks ?? []).map((leak) => `  leaked: ${leak}`),
     ...formatNotes(status).slice(-3),
@@ -118,6 +120,13 @@ function isWorthShowing({ step, phase }: StepProgress): boolean {
   return !BACKGROUND.has(step) || phase.includes('has not answered');
 }
 
+/** This warning still needs someone's care after the run, or MOB values are lost. */
+function formatDuties(status: MigrationStatus): string[] {
+  if (status.phase !== 'done' && status.phase !== 'way-back') return [];
+  const duties = listAcceptedWarnings(status).filter(({ code }) => code === 'family.mob-splits');
+  return duties.map(({ message, fix = '' }) => `  from now on: ${message} ${fix}`.trimEnd());
+}
+
 function formatSwitch(status: MigrationStatus): string[] {
   const advice = describeSwitch(status);
   return advice === undefined ? [] : [`  ${toCommands(advice, status)}`];
@@ -160,7 +169,7 @@ function toTableState({ phase, leftOutBy }: TableStatus): string {
 }
 
 const TROUBLED: ReadonlySet<TablePhase> = new Set(['mismatch', 'quarantined']);
-const AT_REST: ReadonlySet<TablePhase> = new Set(['waiting', 'restored', 'verified', 'cut-over']);
+const AT_REST: ReadonlySet<TablePhase> = new Set(['waiting', 'restored', 'verified', 'stalled', 'cut-over']);
 
 function formatTables(tables: TableStatus[], { nowMs, maxTables }: { nowMs: number; maxTables: number }): string[] {
   const toRows = (shown: TableStatus[]): string[] => formatColumns(shown.map((table) => formatTable(table, nowMs)));

@@ -9,7 +9,7 @@ import type { MigrationStatus } from '../../../workflows/contract/migration/stat
 import { toTableEntries } from '../../../workflows/contract/migration/table-entries.ts';
 import { formatDuration } from '../../../workflows/contract/quantities.ts';
 import { toShellWord } from '../../../workflows/contract/shell-words.ts';
-import { toCommands } from './to-commands.ts';
+import { toCommands } from '../../../workflows/contract/migration/to-commands.ts';
 
 /** Formats the write pause that is forecast for a running migration, with commands as advice. */
 export function formatPause(status: MigrationStatus): string[] {

@@ -3,11 +3,12 @@ import type { CompareStatus } from '../../../workflows/contract/comparing/compar
 import { describeCutoverChange } from '../../../workflows/contract/migration/describe-cutover-change.ts';
 import type { FailoverStatus } from '../../../workflows/contract/migration/failover.ts';
 import { describeReopenings } from '../../../workflows/contract/migration/reopenings.ts';
-import type {
-  CutoverAttempt,
-  FinishedMove,
-  MigrationStatus,
-  TableStatus,
+import {
+  listAcceptedWarnings,
+  type CutoverAttempt,
+  type FinishedMove,
+  type MigrationStatus,
+  type TableStatus,
 } from '../../../workflows/contract/migration/status.ts';
 import { listFinalOmissions } from '../../../workflows/contract/omissions.ts';
 import type { OperationStatus } from '../../../workflows/contract/operation-status.ts';
@@ -83,7 +84,7 @@ function toVersionsSection(status: RunStatus): ReportSection {
 
 /** All warnings of a run are listed as accepted, since it would not have started otherwise. */
 function toWarningsSection(status: RunStatus): ReportSection {
-  const warnings = 'findings' in status ? status.findings.filter(({ level }) => level === 'warn') : [];
+  const warnings = 'findings' in status ? listAcceptedWarnings(status) : [];
   return { title: 'Accepted warnings', head: [], rows: warnings.map(({ code, message }) => [code, message]) };
 }
 

@@ -1,7 +1,7 @@
 /** The operator of a career, who only types the commands that the blockers print. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { WorkflowHandle } from '@temporalio/client';
-import { toCommands } from '../../../client/render/migration/to-commands.ts';
+import { toCommands } from '../../../workflows/contract/migration/to-commands.ts';
 import type { MigrationStatus } from '../../../workflows/contract/migration/status.ts';
 import { answerComplaints, RUN_LIMIT_MS, toHang } from '../operator.ts';
 import type { Round } from '../round.ts';

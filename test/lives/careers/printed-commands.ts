@@ -1,5 +1,5 @@
 /** Every whole command that the runs of a career have shown, as an operator would keep them in a ticket. */
-import { toCommands } from '../../../client/render/migration/to-commands.ts';
+import { toCommands } from '../../../workflows/contract/migration/to-commands.ts';
 import { parseShellCommands } from '../../../workflows/contract/shell-advice.ts';
 import type { ClusterName } from '../round.ts';
 

@@ -38,7 +38,7 @@ export function judgeCopies({
 function countOffSite([live, ...others]: StoragePlace[]): number | undefined {
   const sites = others.flatMap(({ site }) => site ?? []);
   if (live?.site === undefined || sites.length === 0) return undefined;
-  return sites.filter((site) => site !== live.site).length;
+  return sites.filter((site) => site.toLowerCase() !== live.site?.toLowerCase()).length;
 }
 
 function judgeAge(agesMs: readonly number[], copiedMs: number | undefined): Trouble[] {

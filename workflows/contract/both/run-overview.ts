@@ -1,4 +1,5 @@
 import type { Side, RunRef } from '../run.ts';
+import type { KeptThing } from '../kept.ts';
 import type { NoteKind } from '../notes.ts';
 import type { AttemptMark } from '../migration/fencing.ts';
 import type { OperationPlan } from '../operation.ts';
@@ -28,6 +29,8 @@ export interface RunOverview {
     /** True if the hold is in use: it redirects clients, or is the fence of a cutover attempt. */
     isNeeded: boolean;
   }[];
+  /** What a run that has ended keeps on purpose. Such a run is listed only if the request has `kept`. */
+  kept?: KeptThing[];
   /** Why the target could not be read. Set only if `clean` can still start on the source. */
   targetAway?: string;
   /**

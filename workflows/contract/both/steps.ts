@@ -32,7 +32,11 @@ export interface Steps
   describePlan(input: { acts: PlannedAct[] }): Promise<PlannedStep[]>;
   checkClusters(input: { clusters?: ClusterName[]; root?: string }): Promise<ClusterReport[]>;
   /** Reads the run records on all clusters, of every run or of one. */
-  listRuns(input: { runId?: RunId; lost?: ClusterName | undefined }): Promise<RunOverview[]>;
+  listRuns(input: {
+    runId?: RunId;
+    lost?: ClusterName | undefined;
+    kept?: boolean | undefined;
+  }): Promise<RunOverview[]>;
   /**
    * Undoes or completes, in parallel, the run's changes of one kind on one cluster. The step learns of the changes only
    * from their notes in the run record. It removes each note once the result is verified, and is idempotent.

@@ -52,6 +52,8 @@ export type TablePhase =
   | 'restore'
   | 'restored'
   | 'verified'
+  /** Shown in place of `verified` while the table's new writes cannot be trusted to arrive. */
+  | 'stalled'
   | 'mismatch'
   | 'quarantined'
   | 'cut-over';
@@ -183,10 +185,17 @@ export interface WayBackStatus {
 /** A cutover, rollback or failover that was completed before the current one. */
 export interface FinishedMove extends Pick<
   MigrationStatus,
-  'runId' | 'source' | 'target' | 'cutovers' | 'failover' | 'leftBehind' | 'backupSets'
+  'runId' | 'source' | 'target' | 'cutovers' | 'failover' | 'leftBehind' | 'backupSets' | 'warnings'
 > {
   /** Empty for all moves except the newest. */
   tables: TableStatus[];
+}
+
+/** Lists the warnings that were accepted for all moves of a workflow, each once. */
+export function listAcceptedWarnings(status: Pick<MigrationStatus, 'moves' | 'warnings' | 'findings'>): Finding[] {
+  const earlier = [...(status.moves ?? []), status].flatMap(({ warnings = [] }) => warnings);
+  const all = [...earlier, ...status.findings.filter(({ level }) => level === 'warn')];
+  return [...new Map(all.map((one) => [one.message, one])).values()];
 }
 
 /** What `status` shows, also with `--json`. Times are ISO 8601 in UTC, sizes are bytes. */
@@ -215,6 +224,8 @@ export interface MigrationStatus {
    * only in the entries of `moves`. For the current move, the same findings are in `findings`.
    */
   backupSets?: Finding[];
+  /** Like `backupSets`: the warnings that were accepted for a finished move, and for no earlier one. */
+  warnings?: Finding[];
   /** The preflight's findings, including accepted warnings (docs/preflight.md). */
   findings: Finding[];
   paused: boolean;

@@ -15,7 +15,10 @@ const clustersSchema = z.strictObject({
 });
 export const CHECK = defineShortRequest(clustersSchema, { clusters: ['old'] });
 
-const leaksSchema = z.strictObject({ runId: runId.optional().describe('Only this run.') });
+const leaksSchema = z.strictObject({
+  runId: runId.optional().describe('Only this run.'),
+  kept: flag.optional().describe('Also list what runs that have ended keep on purpose.'),
+});
 export const LEAKS = defineShortRequest(leaksSchema, { runId: 'k3x9…' });
 
 export const COUNT = defineShortRequest(clustersSchema.pick({ clusters: true }), { clusters: ['old'] });

@@ -64,7 +64,7 @@ export function runMigration(start: WorkflowStart, recipe: (run: Run) => Promise
     listenToOperators(requests);
     outside.cancelRequested.catch(() => requests.cancelFromOutside());
 
-    const alerts = new Alerts(tracker, continued?.alerted);
+    const alerts = new Alerts(requests, continued?.alerted);
     const recorder = new RequestRecorder(tracker, continued?.requestCurves);
     recorder.answerQuery();
     let run: Run | undefined;

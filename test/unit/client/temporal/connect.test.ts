@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { toUiLink } from '../../../../client/temporal/connect.ts';
+import { toUiLink } from '../../../../workflows/contract/alerts.ts';
 import { resolveTarget } from '../../../../client/temporal/connect-client.ts';
 
 const EMPTY = { TEMPORAL_CONFIG_FILE: '/nowhere/temporal.toml' };

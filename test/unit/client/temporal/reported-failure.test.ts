@@ -55,7 +55,7 @@ describe('toReportedFailure', () => {
       'no such workflow',
       new WorkflowNotFoundError('not found', 'w9', undefined),
       'workflow.not-found',
-      '"w9": not found; did you mean migrate-w9?',
+      '"w9": not found',
     ],
     ['no server', new ServiceError('x', { cause: new Error('14 UNAVAILABLE') }), 'temporal.unreachable', 'UNAVAILABLE'],
     [
@@ -103,14 +103,6 @@ describe('toReportedFailure', () => {
     expect(reported.code).toBe(code);
     expect(reported.message).toContain(words);
     expect(reported.exitCode).toBe(FAILURES[reported.code].exit);
-  });
-
-  test.each([
-    ['dc-exit', /did you mean migrate-dc-exit\?$/],
-    ['migrate-dc', /"migrate-dc": not found$/],
-    ['backup-ce5ce9a4', /"backup-ce5ce9a4": not found$/],
-  ])("the unknown workflow %s gets a suggestion only if it looks like a migration's name", (workflowId, words) => {
-    expect(toReportedFailure(new WorkflowNotFoundError('not found', workflowId, undefined)).message).toMatch(words);
   });
 
   test('no hint says that a step will be retried, since the command has ended', () => {

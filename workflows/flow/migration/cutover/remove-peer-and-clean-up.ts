@@ -53,7 +53,11 @@ async function cleanUp(run: Run, provenBy?: RunId): Promise<void> {
   const { residues, failures } = await settleAll(ref, { outcome: 'completed', provenBy });
   // Put the residues into the status before the run record is closed. If the workflow is reset or terminated after
   // that, it cannot find the residues again.
-  tracker.update({ residues: uniqueResidues([...tracker.status.residues, ...residues]) });
+  tracker.update({
+    residues: uniqueResidues([...tracker.status.residues, ...residues]),
+    backlog: undefined,
+    heldWals: undefined,
+  });
   await closeMovedTables(run);
   const audit = await retryOnResume(tracker, { what: 'look for leaks', policy }, () => auditAndClose(ref, 'completed'));
   const { leaks } = audit;

@@ -16,6 +16,7 @@ const AT_ONCE: Record<string, { code: AlarmCode; level: Alarm['level'] }> = {
   'no-twin': { code: 'blocked', level: 'warn' },
   'plan-outdated': { code: 'blocked', level: 'warn' },
   'target-writes': { code: 'blocked', level: 'error' },
+  stalled: { code: 'blocked', level: 'error' },
   'watch-blind': { code: 'watch-blind', level: 'error' },
   watch: { code: 'watch-blind', level: 'error' },
   'redirect-blind': { code: 'watch-blind', level: 'error' },
@@ -80,7 +81,7 @@ function toAlarm({ code, table, message, since, fix, alertAt }: Blocker): Alarm 
   const alarm = AT_ONCE[code] ?? { code: 'blocked', level: alertAt === undefined ? 'warn' : 'error' };
   const subject = table === undefined ? code : `${code} ${table}`;
   const todo = fix === undefined ? '' : `; ${fix}`;
-  return { key: `${subject} ${since}`, ...alarm, subject, since, message: `${message}${todo}` };
+  return { key: `${subject} ${since}`, ...alarm, subject, since, message: `${message}${todo}`, problem: message };
 }
 
 function listForecast({ heldWals }: MigrationStatus, { nowMs }: AlarmTiming): Alarm[] {

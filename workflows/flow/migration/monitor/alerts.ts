@@ -9,12 +9,14 @@ import {
 import { compareLevels } from '../../../contract/findings.ts';
 import type { AlertedAlarms } from '../../../contract/migration/run-state.ts';
 import type { MigrationStatus } from '../../../contract/migration/status.ts';
+import { toCommands } from '../../../contract/migration/to-commands.ts';
 import { toIso } from '../../../contract/quantities.ts';
 import { isDryRun } from '../../dry-run.ts';
 import { step } from '../../step-proxies.ts';
 import { ignoreCancellation, isCancelled, toCause } from '../../workflow-failure.ts';
 import { waitForOtherCommands } from '../../other-commands.ts';
 import type { MigrationStatusTracker } from '../status/status-tracker.ts';
+import type { OperatorRequests } from '../requests/operator-requests.ts';
 import { kindOf } from '../run-kind.ts';
 import { getNextDueMs, listAlarms, toEndAlarm } from './alarms.ts';
 import { markPatch } from '../../retired-patches.ts';
@@ -40,13 +42,13 @@ export function readAlertTargets(input: unknown): AlertSettings {
 
 /** Sends alerts for as long as the workflow runs, also during an undo and after the mark. */
 export class Alerts {
-  readonly #tracker: MigrationStatusTracker;
+  readonly #requests: OperatorRequests;
   readonly #alertedBefore: ReadonlyMap<string, Alarm[]>;
   readonly #senders = new Map<string, AlertSender>();
   readonly #timing = { blockerAfterMs: 0 };
 
-  constructor(tracker: MigrationStatusTracker, alertedBefore: AlertedAlarms = []) {
-    this.#tracker = tracker;
+  constructor(requests: OperatorRequests, alertedBefore: AlertedAlarms = []) {
+    this.#requests = requests;
     this.#alertedBefore = new Map(alertedBefore);
   }
 
@@ -56,7 +58,12 @@ export class Alerts {
     for (const target of settings.to) {
       if (this.#senders.has(target)) continue;
       const alerted = this.#alertedBefore.get(target) ?? [];
-      this.#senders.set(target, new AlertSender({ target, tracker: this.#tracker, timing: this.#timing }, alerted));
+      const sending = {
+        tracker: this.#requests.tracker,
+        timing: this.#timing,
+        getApprover: () => this.#requests.approval?.by,
+      };
+      this.#senders.set(target, new AlertSender({ target, ...sending }, alerted));
     }
   }
 
@@ -74,6 +81,7 @@ interface SenderSettings {
   target: string;
   tracker: MigrationStatusTracker;
   timing: Pick<AlertSettings, 'blockerAfterMs'>;
+  getApprover(): string | undefined;
 }
 
 interface Change {
@@ -227,7 +235,7 @@ class AlertSender {
   async #send(event: AlertEvent, alarm: Alarm, onUndelivered?: () => void): Promise<void> {
     const { target, tracker } = this.#settings;
     this.#hasSent = true;
-    const message = toMessage(tracker.status, { event, alarm });
+    const message = toMessage({ ...tracker.status, approvedBy: this.#settings.getApprover() }, { event, alarm });
     try {
       await step('sendAlert', { target, message }, { summary: `alert ${target}, ${event}: ${message.message}` });
     } catch (error) {
@@ -265,6 +273,18 @@ function toMessage(status: MigrationStatus, { event, alarm }: { event: AlertEven
     code,
     subject,
     message,
-    text: toAlertText({ event, level, since, message, place }),
+    text: toAlertText({ event, level, since, message: toSaid(status, { event, alarm }), place }),
   };
+}
+
+/** A person who reads an alert can paste its commands. A recovery repeats no advice, which would read as a new request. */
+function toSaid(status: MigrationStatus, { event, alarm }: { event: AlertEvent; alarm: Alarm }): string {
+  const { workflowId, evidenceDigest, approvedBy } = status;
+  const { code, subject = '', message, problem = message } = alarm;
+  if (event === 'recovered' && code === 'approval')
+    return `the wait for an approval${approvedBy === undefined ? '' : `; approved by ${approvedBy}`}`;
+  if (event === 'recovered') return problem;
+  const said = toCommands(message, { workflowId, table: subject.split(' ')[1] });
+  const isApprovable = code === 'approval' && message !== problem && evidenceDigest !== undefined;
+  return isApprovable ? `${said} --digest ${evidenceDigest}` : said;
 }

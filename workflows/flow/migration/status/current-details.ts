@@ -80,7 +80,11 @@ function failover(status: MigrationStatus): string {
   const warnings = warning === undefined ? [] : ['', `**${toMarkdownText(warning, 300)}**`];
   const confirm = status.failover?.confirmed
     ? []
-    : [...warnings, '', `**To fail over**, send \`failOver\` with your name in \`by\`:\n\n\`${body}\``];
+    : [
+        ...warnings,
+        '',
+        `**To fail over**, send \`failOver\` with your name in \`by\`. The first click on Submit may only reformat it:\n\n\`${body}\``,
+      ];
   const items = lines.slice(0, MAX_BLOCKERS).map((line) => `- ${toMarkdownText(line, 160)}`);
   return [`**${toMarkdownText(head)}**`, '', ...items, ...andMore(lines.length - MAX_BLOCKERS), ...confirm].join('\n');
 }
@@ -130,7 +134,7 @@ function approval({ canCutOver, evidenceDigest, approvalExpiresAt }: MigrationSt
   if (!canCutOver || evidenceDigest === undefined) return '';
   const until = approvalExpiresAt === undefined ? '' : ` (until ${formatShortTime(approvalExpiresAt)})`;
   const body = `{"by": "", "digest": ${JSON.stringify(evidenceDigest)}}`;
-  return `**To approve**${until}, send the update or signal \`approveCutover\` with your name in \`by\`:\n\n\`${body}\``;
+  return `**To approve**${until}, send the update or signal \`approveCutover\` with your name in \`by\`. The first click on Submit may only reformat it:\n\n\`${body}\``;
 }
 
 function cutoverChange({ changedCutover }: MigrationStatus): string {

@@ -1,4 +1,4 @@
-import { toShellWord } from '../../../workflows/contract/shell-words.ts';
+import { toShellWord } from '../shell-words.ts';
 
 interface About {
   workflowId: string;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { toCommands } from '../../../../../client/render/migration/to-commands.ts';
+import { toCommands } from '../../../../../workflows/contract/migration/to-commands.ts';
 import { HOW_TO_GIVE_UP } from '../../../../../workflows/flow/migration/requests/operator-requests.ts';
 import { HELD_FIX } from '../../../../../workflows/flow/migration/retry-on-resume.ts';
 
