@@ -77,7 +77,7 @@ test('a table with a closed region or a hole is refused, and one whose region wa
 test('no snapshot is kept that would exceed a space quota, until the advised quota is set', async () => {
   const { source } = stage.shells;
   await source.run(
-    "create 'tight', 'd'; fill 'tight', 'd', 1..60, 'x' * 100_000; flush 'tight'",
+    "create 'tight', 'd'; fill 'tight', 'd', 1..70, 'x' * 100_000; flush 'tight'",
     "set_quota TYPE => SPACE, TABLE => 'tight', LIMIT => '10M', POLICY => NO_INSERTS",
   );
   await runWorkflow(stage.bench, 'backUpTables', { ...PLACE, set: 'tight', tables: ['tight'] });
