@@ -111,7 +111,7 @@ test.each<[string, Change, boolean]>([
 /** Why the gate does not repeat a check. A new code has to be repeated, or to get a place here. */
 const NOT_REPEATED = {
   'it concerns the claim, the copy or the compare, which are done or fail by themselves':
-    /^(cluster\.(same-|wrong-|state-|too-old|token-|loopback-key)|snapshot\.|path\.|hdfs\.|target\.|gateway\.|security\.|run\.claimed|wave\.|wal\.|table\.(moved|name-|would-split|file-tracker)|family\.(unknown|left-out|prefix-tree|new-version|encrypted)|phoenix\.(incomplete|local-index|target-in-use)|group\.missing)/,
+    /^(cluster\.(same-|wrong-|state-|too-old|token-|loopback-key)|snapshot\.|path\.|hdfs\.|target\.|gateway\.|security\.|run\.claimed|wave\.|wal\.|quota\.no-room|table\.(moved|name-|would-split|file-tracker|broken-regions)|family\.(unknown|left-out|prefix-tree|new-version|encrypted)|phoenix\.(incomplete|local-index|target-in-use)|group\.missing)/,
   'the watch reports it': /^(peer\.|disk\.|network\.|metrics\.|bulk-loads\.|cluster\.silent-server)/,
   'each attempt to cut over checks it':
     /^(cluster\.(no-master|no-servers|dead-servers|regions-in)|table\.read-only|clock\.|hold\.|redirect\.|rollback\.|rename\.refused)/,

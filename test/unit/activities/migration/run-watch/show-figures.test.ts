@@ -43,7 +43,10 @@ test('the lag is current after ten minutes, and costs two puts for each server i
 test('the lag grows while the target refuses writes, and falls when it has caught up', async () => {
   const fixture = await prepare();
   const { watch, clock, read } = fixture;
-  void watch();
+  // The watch returns when the stall begins and when it ends.
+  void watch()
+    .then(({ key }) => watch([key]))
+    .then(() => watch());
   await clock.runFor(40_000);
   await stopQueue(fixture);
   await clock.runFor(300_000);
@@ -55,12 +58,11 @@ test('the lag grows while the target refuses writes, and falls when it has caugh
 
 test('a watch that starts while the queue is stuck still reports the full lag', async () => {
   const fixture = await prepare();
-  const { watch, clock, read, settle, old } = fixture;
+  const { watch, clock, read, settle } = fixture;
   const first = watch();
   await clock.runFor(40_000);
   await stopQueue(fixture);
   await clock.runFor(200_000);
-  old.mutate(TABLE, { row: '01', family: 'd', qualifier: '61', type: 'put', value: '61', skipWal: true });
   void watch([(await settle(first)).key]);
   await clock.runFor(40_000);
   expect(read(METRICS.currentLag)).toBeGreaterThan(240);
