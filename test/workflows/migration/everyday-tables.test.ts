@@ -35,7 +35,8 @@ test.for([[['shop:a', 'shop:old']], [['shop:old']]])(
       await approve(handle);
       const report = await handle.result();
       expect(report.tables.at(-1)).toMatchObject({ phase: 'cut-over', verification: { rowsTarget: 3 } });
-      expect(await source.cluster.readTable('shop:old')).toEqual(before);
+      const attributes = { ...before.attributes, 'temporal-hbase.moved': expect.stringContaining(' new ') };
+      expect(await source.cluster.readTable('shop:old')).toEqual({ ...before, attributes });
       expect([isEnabled(target, 'shop:old'), listRows(target, 'shop:old')]).toEqual([false, ['10', '20', '90']]);
       expect([...listOurs(source), ...listOurs(target)]).toEqual([]);
     });

@@ -3,6 +3,7 @@ import { getDiskLimitPercent } from '../../../contract/migration/plan.ts';
 import type { SeenEvent, WatchEvent } from '../../../contract/migration/run-watch.ts';
 import { toEventName, type WatchedEventName } from '../../../contract/migration/watched-events.ts';
 import { formatDuration } from '../../../contract/quantities.ts';
+import { waitForOtherCommands } from '../../other-commands.ts';
 import { step } from '../../step-proxies.ts';
 import { failWith, toCause } from '../../workflow-failure.ts';
 import { kindOf } from '../run-kind.ts';
@@ -182,6 +183,7 @@ function answerDiskLimit(run: Run, { message }: SeenEvent): Promise<void> {
 async function dropPeers(run: Run, reached: string): Promise<void> {
   try {
     for (const kind of ['peer', 'wal-holder'] as const) {
+      await waitForOtherCommands();
       const input = { run: run.ref, side: 'source', kind, outcome: 'undone' } as const;
       await step('settleNotes', input, { summary: `remove each ${kind}, to free the disk` });
     }
