@@ -36,7 +36,7 @@ interface Cause {
 export async function explainStall(stall: Stall): Promise<WatchEvent[]> {
   const [first] = stall.wals;
   if (first === undefined) return [];
-  const lost = stall.wals.filter(({ isMissing }) => isMissing);
+  const lost = stall.wals.filter(({ isLost }) => isLost);
   if (lost.length > 0) return toLostWals(lost, stall.source.name);
   const { id, message, fix } = (await findCause(stall)) ?? toUnknown(stall, first);
   const effect = `Replication to ${stall.target.name} has stood still since ${toIso(first.sinceMs)}.`;

@@ -13,6 +13,8 @@ export interface WaitingWal extends QueuedWal {
   sinceMs: number;
   /** It was at the same position in the measurement before. */
   isUnmoved: boolean;
+  /** It was missing in that measurement too. A single one can miss a WAL whose folder is being renamed. */
+  isLost: boolean;
 }
 
 interface Measurement {
@@ -32,7 +34,8 @@ export function trackWaiting(
     const known = before?.find(
       ({ peer, name, shippedBytes }) => peer === wal.peer && name === wal.name && shippedBytes === wal.shippedBytes,
     );
-    return { ...wal, sinceMs: known?.sinceMs ?? firstMs, isUnmoved: known !== undefined };
+    const isLost = wal.isMissing === true && known?.isMissing === true;
+    return { ...wal, sinceMs: known?.sinceMs ?? firstMs, isUnmoved: known !== undefined, isLost };
   });
 }
 

@@ -109,7 +109,7 @@ async function findStalls(
 ): Promise<WatchEvent[]> {
   const isBehind = isRefused || before.stalls.length > 0 || (lag?.lagMs ?? 0) >= STALL_MS;
   const isExplained = input.seen.some((key) => explainsStall(key, run.target));
-  const wals = listStalled(waiting, { nowMs: ctx.nowMs(), isBehind }).filter((wal) => wal.isMissing || !isExplained);
+  const wals = listStalled(waiting, { nowMs: ctx.nowMs(), isBehind }).filter((wal) => wal.isLost || !isExplained);
   if (wals.length === 0) return [];
   const tables = peers.flatMap((peer) => peer.tables.map(({ table }) => table));
   const explained = await measureOrLog(ctx, 'the cause of the stall', async () => {
