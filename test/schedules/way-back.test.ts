@@ -158,12 +158,16 @@ test.each([
     await run.until(({ canCutOver }) => canCutOver);
     spoil(run);
     await run.approve();
+    // The watch may find the write before a compare does, which then waits for this answer.
+    expect((await run.until(isBlockedBy('target-writes'))).blockers).toContainEqual(expect.objectContaining(WRITTEN));
+    await run.send('resume', { code: 'target-writes' });
+    const status = await run.until((now) => now.canCutOver || isBlockedBy('verification')(now));
+    if (status.canCutOver) await run.approve();
   }
   const { blockers } = await run.until(
     ({ phase, tables }) => phase === 'awaiting-approval' && tables.some((row) => row.phase === 'mismatch'),
   );
-  expect(blockers).toMatchObject(when === 'opened' ? [CONFLICT, WRITTEN] : [CONFLICT]);
-  if (when === 'opened') await run.send('resume', { code: 'target-writes' });
+  expect(blockers).toMatchObject([CONFLICT]);
   await run.send('retryTable', { table: 'shop:orders' });
   await run.clock.runFor(120_000);
   expect(await run.until(({ phase }) => phase === 'awaiting-approval')).toMatchObject({ canCutOver: false });
