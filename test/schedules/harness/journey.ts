@@ -170,7 +170,9 @@ export function judgeLeftovers(
     const [cluster, kind, subject = ''] = key.split(' ');
     if (before.get(key) === value || kind === 'namespace') return false;
     if (kind === 'snapshot') return !isNamedSnapshot(subject, residues);
-    if (kind === 'file') return !residues.some((residue) => residue.includes(subject.replace(/\/[^/]+\.jsonl$/, '')));
+    // The export of a target's writes is named by the folder of its run, which has a folder for each table.
+    const folder = /^.*\/target-writes\/\w+/.exec(subject)?.[0] ?? subject.replace(/\/[^/]+\.jsonl$/, '');
+    if (kind === 'file') return !residues.some((residue) => residue.includes(folder));
     if (!scenario.tables.includes(subject)) return true;
     if (isNamedSetting(`${key} ${value}`, residues)) return false;
     if (kind === 'scope') return /[1-9]\]/.test(value);
