@@ -18,7 +18,13 @@ import { findLastingFlaw } from './region-flaws.ts';
 import { readSenders } from './read-senders.ts';
 import { toPeerMove } from './carried-tables.ts';
 import { readListedTable } from './read-sized-table.ts';
-import { readSchemaDoubts, findMissingCodecs, toTargetSchema, withStorage } from './table-classes.ts';
+import {
+  readSchemaDoubts,
+  findMissingCodecs,
+  type SchemaDoubts,
+  toTargetSchema,
+  withStorage,
+} from './table-classes.ts';
 import { addPeers } from './add-peers.ts';
 import { startCountingWrites } from './count-writes.ts';
 import { findClosedPorts } from './closed-ports.ts';
@@ -71,18 +77,7 @@ export async function readPreflightFacts(input: WaveInput, world: StepWorld): Pr
   ]);
   const copyFacts = await COPY_FACTS[request.copy.via]({ input, targetRoot, failedProbes }, world);
   const phoenixLeftOut = await findPhoenixLeftOut(input, tableFacts, world);
-  const schemas = tableFacts.map(({ source: whole, leftOut }) => ({
-    ...toTargetSchema(whole, request.coprocessors, target.facts),
-    families: [...whole.families, ...leftOut],
-  }));
-  const doubts = await readSchemaDoubts(
-    await world.deps.cluster(target.name),
-    schemas.map((one) => withStorage(one, request.storage)),
-  );
-  // The target needs the codecs that the request chooses. It also needs the source's codecs, since the copied files
-  // keep their compression until they are compacted.
-  const stores = [...schemas, ...tableFacts.map((table) => withStorage(table.source, request.storage))];
-  const missingCodecs = await findMissingCodecs(await world.deps.cluster(target.name), stores);
+  const doubts = await readTargetDoubts(await world.deps.cluster(target.name), { request, target, tables: tableFacts });
   const others = [...world.deps.inventory.clusters.keys()].filter(
     (name) => name !== source.name && name !== target.name,
   );
@@ -99,12 +94,26 @@ export async function readPreflightFacts(input: WaveInput, world: StepWorld): Pr
     lastReceivedMs: await (await world.deps.cluster(source.name)).readLastReceivedMs(),
     redirect: await readRedirectFacts(request, world),
     phoenixLeftOut,
-    missingCodecs,
     writesPerSecond: (await measureWrites()).perSecond,
     targetWritesPerSecond: (await measureTarget?.())?.perSecond ?? {},
     ...doubts,
   };
   return { request, source, target, ...found, ...copyFacts };
+}
+
+async function readTargetDoubts(
+  cluster: HBaseCluster,
+  { request, target, tables }: Pick<PreflightFacts, 'request' | 'target' | 'tables'>,
+): Promise<SchemaDoubts & Pick<PreflightFacts, 'missingCodecs'>> {
+  const copied = tables.map(({ source, leftOut }) => ({
+    ...toTargetSchema(source, request.coprocessors, target.facts),
+    families: [...source.families, ...leftOut],
+  }));
+  const chosen = copied.map((schema) => withStorage(schema, request.storage));
+  // The target needs the codecs that the request chooses. It also needs the source's codecs, since the copied files
+  // keep their compression until they are compacted.
+  const missingCodecs = await findMissingCodecs(cluster, [...copied, ...chosen]);
+  return { ...(await readSchemaDoubts(cluster, chosen)), missingCodecs };
 }
 
 /** @returns undefined if the target has none of the tables, as is usual. */

@@ -108,7 +108,7 @@ async function runByName<Flags>(
 }
 
 async function findNamed(name: string, { context, flags }: CommandCall<unknown>): Promise<string | undefined> {
-  const { resolveRun } = await import('../runs/resolve-run.ts');
+  const { resolveRun } = await import('../temporal/resolve-run.ts');
   await using connected = await context.connect(flags);
   return await resolveRun(connected.client, name);
 }

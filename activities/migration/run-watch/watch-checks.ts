@@ -144,7 +144,7 @@ export function listShippingPeers({ peers, input }: RunWatch): PeerInfo[] {
 
 /** Checks the source's disk, and the WALs that the source keeps for the run's peers. */
 async function checkSourceDisk(watch: RunWatch): Promise<WatchEvent[]> {
-  const { world, input, run } = watch;
+  const { world, input } = watch;
   const { peers, queues, heldWals, events } = await checkSide(watch, 'source');
   const { targetWals } = watch;
   watch.heldWals = { ...heldWals, ...(targetWals && { target: targetWals }) };

@@ -1,7 +1,7 @@
 import { type Client, WorkflowNotFoundError } from '@temporalio/client';
 import { Failure } from '../../workflows/contract/failure.ts';
-import { listOpenRuns } from '../temporal/list-open-runs.ts';
-import { findFamily } from './run-family.ts';
+import { listOpenRuns } from './list-open-runs.ts';
+import { retryRead } from './retry-read.ts';
 
 const PREFIXES = ['migrate', 'replicate'];
 
@@ -26,7 +26,7 @@ async function listEnded(client: Client, name: string): Promise<string[]> {
   const found: string[] = [];
   for (const workflowId of PREFIXES.map((prefix) => `${prefix}-${name}`)) {
     try {
-      await findFamily(client, workflowId);
+      await retryRead({ what: workflowId }, () => client.workflow.getHandle(workflowId).describe());
       found.push(workflowId);
     } catch (error) {
       if (!(error instanceof WorkflowNotFoundError)) throw error;
