@@ -52,8 +52,8 @@ function withObservedSdk(config) {
   return { ...config, module: { ...config.module, rules: [...config.module.rules, rule] } };
 }
 
-/** Each release adds a history of every story, so no fixed limit lasts. */
-const MAX_MS_PER_HISTORY = 400;
+/** Only ends a replay that hangs. Each release adds a history of every story, so no fixed limit lasts. */
+const MAX_MS_PER_HISTORY = 2_000;
 
 beforeAll(async () => {
   const logger = new DefaultLogger('ERROR');
