@@ -10,8 +10,6 @@ import type { Surroundings } from '../hbase/cluster.ts';
 
 type SpaceQuota = Surroundings['spaceQuotas'][number];
 
-export const WITH_RESTORE = 'With this restore, and the failsafe snapshot of each table that it changes';
-
 export interface GrowingTable {
   table: TableName;
   /** What the run adds: a snapshot of the table, or new files beside the old ones. */
@@ -55,6 +53,15 @@ export function findFullQuotas(
     } as const;
     return [{ tables: inside.map(({ table }) => table), finding }];
   });
+}
+
+/** The files of a table that exists stay in its failsafe snapshot, beside the restored ones. */
+export function judgeRestoreQuotas(
+  tables: readonly GrowingTable[],
+  { cluster, surroundings }: { cluster: ClusterName; surroundings: Pick<Surroundings, 'spaceQuotas'> },
+): FullQuota['finding'][] {
+  const what = 'With this restore, and the failsafe snapshot of each table that it changes';
+  return findFullQuotas(tables, { cluster, quotas: surroundings.spaceQuotas, what }).map(({ finding }) => finding);
 }
 
 function sumBytes(tables: readonly GrowingTable[]): number {

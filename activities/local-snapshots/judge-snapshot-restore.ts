@@ -7,7 +7,7 @@ import { toShellWord } from '../../workflows/contract/shell-words.ts';
 import { findingIf } from '../facts/facts.ts';
 import { judgeSchemas } from '../facts/judge-schemas.ts';
 import { judgeStateStore } from '../facts/judge-side.ts';
-import { findFullQuotas, WITH_RESTORE } from '../facts/space-quotas.ts';
+import { judgeRestoreQuotas } from '../facts/space-quotas.ts';
 import type { SchemaDoubts } from '../facts/table-classes.ts';
 import type { SnapshotDescription } from '../hbase/backup-verbs.ts';
 import type { PeeredFacts, SnapshotFiles, SnapshotInfo, Surroundings, TableDescription } from '../hbase/cluster.ts';
@@ -83,11 +83,9 @@ export function judgeSnapshotRestore(known: SnapshotRestoreFacts): SnapshotFindi
   ];
 }
 
-/** The files of a table that exists stay in its failsafe snapshot. */
-function judgeQuotas({ cluster, tables, surroundings }: SnapshotRestoreFacts): SnapshotFinding[] {
-  const growing = tables.map(({ as, files, found }) => ({ table: as, bytes: files.bytes, isNew: !found }));
-  const place = { cluster, quotas: surroundings.spaceQuotas, what: WITH_RESTORE };
-  return findFullQuotas(growing, place).map(({ finding }) => finding);
+function judgeQuotas(known: SnapshotRestoreFacts): SnapshotFinding[] {
+  const growing = known.tables.map(({ as, files, found }) => ({ table: as, bytes: files.bytes, isNew: !found }));
+  return judgeRestoreQuotas(growing, known);
 }
 
 /**

@@ -6,7 +6,7 @@ import type { PeeredFacts, Surroundings, TableDescription } from '../../hbase/cl
 import { findingIf } from '../../facts/facts.ts';
 import { judgeSchemas, toClassLevel } from '../../facts/judge-schemas.ts';
 import { judgeStateStore } from '../../facts/judge-side.ts';
-import { findFullQuotas, WITH_RESTORE } from '../../facts/space-quotas.ts';
+import { judgeRestoreQuotas } from '../../facts/space-quotas.ts';
 import type { SchemaDoubts } from '../../facts/table-classes.ts';
 import { isBefore, parseVersion } from '../../hbase/versions.ts';
 import { judgeCloneName, describeTooLong } from '../../names/clone-limits.ts';
@@ -106,11 +106,9 @@ export function judgeRowSource(known: RestoreFacts): BackupFinding[] {
   ];
 }
 
-/** The files of a table that exists stay in its failsafe snapshot. */
-function judgeQuotas({ cluster, tables, surroundings }: RestoreFacts): BackupFinding[] {
-  const growing = tables.map(({ as, backedUp, found }) => ({ table: as, bytes: backedUp.bytes, isNew: !found }));
-  const place = { cluster, quotas: surroundings.spaceQuotas, what: WITH_RESTORE };
-  return findFullQuotas(growing, place).map(({ finding }) => finding);
+function judgeQuotas(known: RestoreFacts): BackupFinding[] {
+  const growing = known.tables.map(({ as, backedUp, found }) => ({ table: as, bytes: backedUp.bytes, isNew: !found }));
+  return judgeRestoreQuotas(growing, known);
 }
 
 function judgeTtl(
