@@ -52,7 +52,7 @@ function withObservedSdk(config) {
   return { ...config, module: { ...config.module, rules: [...config.module.rules, rule] } };
 }
 
-/** Only ends a replay that hangs. Each release adds a history of every story, so no fixed limit lasts. */
+/** The limit only ends a replay that hangs. Each release adds a history of every story, so no fixed limit lasts. */
 const MAX_MS_PER_HISTORY = 2_000;
 
 beforeAll(async () => {

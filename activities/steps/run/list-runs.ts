@@ -93,7 +93,7 @@ async function listKeepers(
   );
   const ended = found
     .flat()
-    .filter(({ runId }) => runId === (only ?? runId) && !listed.some(({ run }) => run.runId === runId));
+    .filter(({ runId }) => (only === undefined || runId === only) && !listed.some(({ run }) => run.runId === runId));
   return [...Map.groupBy(ended, ({ runId }) => runId)].map(([runId, things]) => {
     const source = things[0]?.cluster ?? '';
     const run = { runId, workflowId: '', source, target: source, inventoryDigest: '' };
