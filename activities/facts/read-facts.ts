@@ -18,13 +18,7 @@ import { findLastingFlaw } from './region-flaws.ts';
 import { readSenders } from './read-senders.ts';
 import { toPeerMove } from './carried-tables.ts';
 import { readListedTable } from './read-sized-table.ts';
-import {
-  readSchemaDoubts,
-  findMissingCodecs,
-  type SchemaDoubts,
-  toTargetSchema,
-  withStorage,
-} from './table-classes.ts';
+import { type CopyDoubts, readCopyDoubts, toTargetSchema } from './table-classes.ts';
 import { addPeers } from './add-peers.ts';
 import { startCountingWrites } from './count-writes.ts';
 import { findClosedPorts } from './closed-ports.ts';
@@ -101,19 +95,15 @@ export async function readPreflightFacts(input: WaveInput, world: StepWorld): Pr
   return { request, source, target, ...found, ...copyFacts };
 }
 
-async function readTargetDoubts(
+function readTargetDoubts(
   cluster: HBaseCluster,
   { request, target, tables }: Pick<PreflightFacts, 'request' | 'target' | 'tables'>,
-): Promise<SchemaDoubts & Pick<PreflightFacts, 'missingCodecs'>> {
+): Promise<CopyDoubts> {
   const copied = tables.map(({ source, leftOut }) => ({
     ...toTargetSchema(source, request.coprocessors, target.facts),
     families: [...source.families, ...leftOut],
   }));
-  const chosen = copied.map((schema) => withStorage(schema, request.storage));
-  // The target needs the codecs that the request chooses. It also needs the source's codecs, since the copied files
-  // keep their compression until they are compacted.
-  const missingCodecs = await findMissingCodecs(cluster, [...copied, ...chosen]);
-  return { ...(await readSchemaDoubts(cluster, chosen)), missingCodecs };
+  return readCopyDoubts(cluster, copied, request.storage);
 }
 
 /** @returns undefined if the target has none of the tables, as is usual. */

@@ -202,3 +202,22 @@ async function listOpen(cluster: HBaseCluster, replaced: readonly TableName[]): 
   const found = await inParallel({ items: tables, limit: READERS }, (table) => cluster.readTable(table));
   return found.filter((one) => one !== undefined).filter(({ table, enabled }) => enabled || replaced.includes(table));
 }
+
+export interface CopyDoubts extends SchemaDoubts {
+  missingCodecs: string[];
+}
+
+/** Checks the copies of a migration, with the storage settings of its request. */
+export async function readCopyDoubts(
+  target: HBaseCluster,
+  schemas: readonly TableDescription[],
+  storage: StorageSettings | undefined,
+): Promise<CopyDoubts> {
+  const chosen = schemas.map((schema) => withStorage(schema, storage));
+  // The target also needs the source's codecs, since the copied files keep their compression until they are compacted.
+  const [doubts, missingCodecs] = await Promise.all([
+    readSchemaDoubts(target, chosen),
+    findMissingCodecs(target, [...schemas, ...chosen]),
+  ]);
+  return { ...doubts, missingCodecs };
+}

@@ -5,13 +5,7 @@ import { addPeers } from '../../facts/add-peers.ts';
 import { describeTables } from '../../facts/describe-tables.ts';
 import type { PreflightFacts, SideFacts, TableFacts } from '../../facts/facts.ts';
 import { readSeenRoot } from '../../facts/seen-root.ts';
-import {
-  findMissingCodecs,
-  readSchemaDoubts,
-  type SchemaDoubts,
-  toTargetSchema,
-  withStorage,
-} from '../../facts/table-classes.ts';
+import { type CopyDoubts, readCopyDoubts, toTargetSchema } from '../../facts/table-classes.ts';
 import type { HBaseCluster, TableDescription } from '../../hbase/cluster.ts';
 import { withoutFamilies } from '../../hbase/schema-digest.ts';
 import { type CarriedChanges, readCarriedChanges } from '../../run-record/carried-changes.ts';
@@ -149,22 +143,15 @@ function toTableFacts(
  * same jar or codec counts as evidence. The run's own copies are hidden from the check: they stay open after a jar or
  * codec is removed, and so would always pass.
  */
-async function readDoubts(
+function readDoubts(
   cluster: HBaseCluster,
   { plan, tables, target }: Pick<PreflightFacts, 'tables' | 'target'> & { plan: MigrationPlan },
-): Promise<SchemaDoubts & Pick<PreflightFacts, 'missingCodecs'>> {
+): Promise<CopyDoubts> {
   const { coprocessors, storage } = plan.request;
   const copies = new Set(plan.tables.filter((one) => one.targetBefore === 'absent').map(({ table }) => table));
   const others = target.tableNames.filter((table) => !copies.has(table));
   const withoutCopies: HBaseCluster = { ...cluster, listTables: () => Promise.resolve(others) };
   const copied = tables.filter(({ table }) => copies.has(table)).map(({ source }) => source);
   const schemas = copied.map((source) => toTargetSchema(source, coprocessors, target.facts));
-  const [doubts, missingCodecs] = await Promise.all([
-    readSchemaDoubts(
-      withoutCopies,
-      schemas.map((one) => withStorage(one, storage)),
-    ),
-    findMissingCodecs(withoutCopies, [...schemas, ...copied.map((source) => withStorage(source, storage))]),
-  ]);
-  return { ...doubts, missingCodecs };
+  return readCopyDoubts(withoutCopies, schemas, storage);
 }
